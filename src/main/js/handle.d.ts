@@ -16,8 +16,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * **Loading.** The handle loads before the user may edit, and again whenever somebody else may have written, which includes a `save` that
  * answered `"conflict"`. Unsaved edits survive if `load` finds the value on which they are based, or a value that the handle has sent while
- * trying to save them. If nobody else has had the lock, the same version is enough. Otherwise the edits become a draft, and `error` has the
- * cause `CONFLICT` until the next save. Drafts belong to a user and a lock, so give each separately edited value its own lock.
+ * trying to save them. The same version is enough if nobody else has had the lock, or the handle has not seen what its last save stored.
+ * Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save.
+ * Drafts belong to a user and a lock, so give each separately edited value its own lock.
  *
  * **Confirming a save.** Only a new version, without a redirect, confirms a save. So does the same version if the save changed nothing.
  * After any other result, and after a lost answer, a load decides. If it has a `saveId`, that alone says whether the save was stored.
@@ -28,7 +29,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * come from the answer if that is the whole record, and otherwise from a load (see `mergeResponse`). A field that the user has changed
  * keeps her value. A field that the record leaves out is kept too, so answer with null to clear one. `contentKey` does not change, so an
  * editor that keeps its own copy must pass only the changed field to `edit`. A load that still has an earlier version, as from a replica,
- * is repeated for about eight seconds. After that, the handle keeps the saved value without those fields.
+ * is repeated for about eight seconds. After that, the handle keeps the saved value without those fields. A value with rows
+ * needs them, so `error` then has the cause `NOT_MERGED`, and saving waits until the load succeeds.
  *
  * Rows are paired by `id`, by `key`, by equal content, or as the only one left. If a new row cannot be paired, `error` has the cause
  * `NOT_MERGED`, the handle shows the stored record, and the edits made since that save become a draft.

@@ -261,3 +261,45 @@ for (const lagMs of [200, 3000, Infinity]) {
     assert.deepEqual([backend.value.body, handle.state.error, handle.state.contentKey], ["more", undefined, contentKey]);
   });
 }
+
+story("partialValueThatSaveReturns_isCompletedByALoad", async ({ advance, open }) => {
+  let stored = { value: { title: "", rows: [] }, version: 1 };
+  function save() {
+    stored = { value: { title: "", rows: [row("milk", 1)] }, version: 2 };
+    return { value: { title: "" }, version: 2 };
+  }
+  const handle = await open({ load: () => stored, save, mergeResponse: true });
+  change(handle, { rows: [row("milk")] });
+  await advance(5000);
+  assert.deepEqual(handle.state.value, stored.value);
+});
+
+story("loadThatLagsForLong_holdsBackTheSavesOfRows", async ({ advance, open }) => {
+  let read = () => ({ value: { title: "", rows: [] }, version: 1 });
+  const sent = [];
+  const handle = await open({ load: () => read(), save: (_, { value }) => sent.push(value.rows) + 1, mergeResponse: true });
+  change(handle, { rows: [row("milk")] });
+  await advance(2000);
+  change(handle, { title: "list" });
+  await advance(20_000);
+  assert.deepEqual([sent.length, handle.state.error.detail.cause], [1, "NOT_MERGED"]);
+
+  read = () => ({ value: { title: sent[1] ? "list" : "", rows: [row("milk", 1)] }, version: sent.length + 1 });
+  await advance(40_000);
+  assert.deepEqual([sent[1], handle.state.value.title, handle.state.error], [[row("milk", 1)], "list", undefined]);
+});
+
+story("answerWithAnExtraField_isNoConflict_afterAnotherOwnerWroteNothing", async ({ advance, bob, open }) => {
+  let stored = { value: { title: "" }, version: 1 };
+  function save(_, { value: { title }, version }) {
+    stored = { value: { title }, version: version + 1 };
+    return { ...stored, value: { title, extra: 1 } };
+  }
+  const handle = await open({ load: () => stored, save, autosave: false });
+  change(handle, { title: "saved" });
+  await handle.save();
+  change(handle, { title: "unsaved" });
+  await bob.lock.withLock({ ...handle.state.lock, takeOver: {} }, () => {});
+  await advance(5000);
+  assert.deepEqual([handle.state.value.title, handle.state.drafts], ["unsaved", []]);
+});
