@@ -42,7 +42,8 @@ class LogIT {
 
         assertThat(log)
                 .extracting(line -> line.getString("event"))
-                .containsExactly("node-starting", "data-in-memory", "node-serves", "draining", "drained");
+                .containsExactly(
+                        "node-starting", "cluster-began", "data-in-memory", "node-serves", "draining", "drained");
         assertThat(log.get(0).getString("java")).startsWith(Runtime.version().toString());
         assertThat(log).allMatch(line -> line.fieldNames().containsAll(List.of("time", "level", "message", "logger")));
     }
@@ -66,7 +67,7 @@ class LogIT {
     @Test
     void textFormat_isOneReadableLinePerEvent() throws Exception {
         assertThat(logOfRun(Map.of("RTM_LOG_FORMAT", "text"), "serve"))
-                .hasSize(5)
+                .hasSize(6)
                 .allMatch(line ->
                         line.matches("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d\\.\\d{3} INFO  [a-z].* event=.*"));
     }
