@@ -16,9 +16,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * **Loading.** The handle loads before the user may edit, and again whenever somebody else may have written, which includes a `save` that
  * answered `"conflict"`. Unsaved edits survive if `load` finds the value on which they are based, or a value that the handle has sent while
- * trying to save them. The same version is enough if nobody else has had the lock, or the handle has not seen what its last save stored.
- * Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save.
- * Drafts belong to a user and a lock, so give each separately edited value its own lock.
+ * trying to save them. If nobody else has had the lock, the same version is enough. Otherwise the edits become a draft, and `error` has the
+ * cause `CONFLICT` until the next save. Drafts belong to a user and a lock, so give each separately edited value its own lock.
  *
  * **Confirming a save.** Only a new version, without a redirect, confirms a save. So does the same version if the save changed nothing.
  * After any other result, and after a lost answer, a load decides. If it has a `saveId`, that alone says whether the save was stored.

@@ -303,3 +303,20 @@ story("answerWithAnExtraField_isNoConflict_afterAnotherOwnerWroteNothing", async
   await advance(5000);
   assert.deepEqual([handle.state.value.title, handle.state.drafts], ["unsaved", []]);
 });
+
+story("partialValueThatSaveReturns_isMerged_ifNoLoadMayFollow", async ({ advance, bob, open }) => {
+  let stored = { value: { rows: [], tags: ["food"] }, version: 1 };
+  function save() {
+    stored = { value: { rows: [row("milk", 1)], tags: ["food"] }, version: 2 };
+    return { value: { rows: stored.value.rows }, version: 2 };
+  }
+  const handle = await open({ load: () => stored, save, autosave: false });
+  change(handle, { rows: [row("milk")] });
+  await handle.save();
+  assert.deepEqual(handle.state.value, stored.value);
+
+  change(handle, { tags: [] });
+  await bob.lock.withLock({ ...handle.state.lock, takeOver: {} }, () => {});
+  await advance(5000);
+  assert.deepEqual([handle.state.value.tags, handle.state.drafts], [[], []]);
+});

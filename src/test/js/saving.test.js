@@ -870,3 +870,60 @@ test("editBeforeTheFirstLoad_isIgnored_withOneWarning", withBackend(async ({ adv
   assert.deepEqual([handle.state.value, warnings.length], ["loaded", 1]);
   assert.match(warnings[0], /before the first load/);
 }));
+
+for (const [name, result] of [["nothing", () => undefined], ["anOkResponse", () => new Response(null, { status: 204 })]]) {
+  test(`newDocument_whoseSaveReturnsNoVersion_isNotSavedOverALaterChange: ${name}`, withBackend(async ({ advance, open }) => {
+    let row = { value: "", version: null };
+    function save(_, { value, version }) {
+      if ((version ?? row.version) !== row.version) return "conflict";
+      row = { value, version: row.version + 1 };
+      return result();
+    }
+    const handle = await open({ load: () => row, save });
+    handle.edit("one");
+    await advance(5000);
+    row = { value: "by a job", version: 2 };
+    handle.edit("one two");
+    await advance(5000);
+    assert.deepEqual([row.value, handle.state.drafts.map(({ value }) => value)], ["by a job", ["one two"]]);
+  }));
+}
+
+test("nullVersion_ofABackendWithoutVersions_costsOneLoad_andNoConflict", withBackend(async ({ advance, open }) => {
+  let [value, loads] = [{ body: "", at: 0 }, 0];
+  const load = () => (loads++, { value, version: null });
+  const handle = await open({ load, save: (_, data) => void (value = { ...data.value, at: value.at + 1 }) });
+  for (const body of ["one", "two", "three"]) {
+    handle.edit((current) => ({ ...current, body }));
+    await advance(5000);
+  }
+  assert.deepEqual([value.body, loads, handle.state.drafts, handle.state.error], ["three", 2, [], undefined]);
+}));
+
+const PAGE = { title: "", body: "", at: 0 };
+/** Each has the loaded value, Alice's saved one and her unsaved one, what Bob leaves under her save's version, and whether it is hers. */
+const SAME_VERSIONS = {
+  otherText: ["", "one", "one two", "by Bob", false],
+  trimmedText: ["", "one ", "one two", "one", true],
+  fieldOfHerSave: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "a", body: "b" }, { ...PAGE, title: "by Bob" }, false],
+  fieldOfHerEdit: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "a", body: "b" }, { ...PAGE, title: "a", body: "by Bob" }, false],
+  stampedRecord: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "ab" }, { ...PAGE, title: "a", at: 1 }, true],
+  addedField: [PAGE, undefined, { ...PAGE, title: "a" }, { ...PAGE, note: "by Bob" }, false],
+};
+
+for (const [name, [loaded, saved, unsaved, left, isHers]] of Object.entries(SAME_VERSIONS)) {
+  test(`sameVersionAfterAnotherOwner_keepsTheEditOnlyIfTheRowIsHers: ${name}`, withBackend(async ({ advance, bob, open }) => {
+    const row = { value: loaded, version: 1 };
+    const save = (_, { value }) => Object.assign(row, { value, version: row.version + 1 }).version;
+    const handle = await open({ load: () => ({ ...row }), save, autosave: false });
+    if (saved) {
+      handle.edit(saved);
+      await handle.save();
+    }
+    handle.edit(unsaved);
+    await bob.lock.withLock({ ...handle.state.lock, takeOver: {} }, () => (row.value = left));
+    await advance(5000);
+    assert.deepEqual([handle.state.unsaved, handle.state.drafts.map(({ value }) => value)], [isHers, isHers ? [] : [unsaved]]);
+    if (!isHers) assert.deepEqual(handle.state.value, left);
+  }));
+}
