@@ -36,7 +36,7 @@ export type TextName =
   | "notSaved" | "noTicket" | "noStorage"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry" | "reload"
   | "drafts" | "earlierDrafts" | "changedSince" | "unlabelledDraft" | "sentDraft" | "emptyDraft" | "useDraft" | "discardDraft"
-  | "stalePartlyKept" | "typingKept" | "rowDraft" | "uncheckedDraft" | "useAllDrafts"
+  | "stalePartlyKept" | "typingKept" | "rowDraft" | "uncheckedDraft" | "useAllDrafts" | "overwriteDraft" | "undoDiscard"
   | "somebody" | "owner" | "ownerYou" | "ownerNone" | "ownerUnknown";
 
 /**
@@ -193,11 +193,14 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - If that is the user's value, apart from surrounding space and line ends, the draft is deleted.
  * - If it is the value that the user began with, the draft is listed with the button "Use". In a row of a list, such as `items-0-title`,
  *   the hidden fields of the row must also have the same values.
- * - Otherwise the draft is listed for copying, with a note that the field has changed since.
+ * - Otherwise "Use" merges the draft with the later change, if the field has text, HTML or a multiple choice. Where the two overlap, and
+ *   for any other field, the list marks what the draft would change, and has the button "Use my version".
+ *
+ * A draft whose field or row is gone is listed for copying. The user can undo a Discard for a minute.
  *
  * A form that comes back with validation errors and the submitted `lock_version` carries on with the same changes. After Back, drafts go
  * straight into their fields if the data has not changed. If a form is stale as soon as it arrives, the fields that differ from the stored
- * data are kept for copying, because it may show a refused submission.
+ * data are kept as drafts, because it may show a refused submission.
  *
  * The element never guesses that a submission has succeeded. A draft that differs from the stored value stays in the list, marked as
  * submitted, until `confirmSave` or the attribute `saved` confirms it. Render `saved` once, as you would a flash message, on the
@@ -229,8 +232,8 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - `message`, `note`, `warning` and `countdown` are its lines. The countdown ends when the form can no longer be saved, 3 s before a
  *   take-over or a time limit. Screen readers announce all but the countdown.
  * - `actions` is a row of buttons, and `button` is every button. Each button also has the name of its text, such as `take-over`.
- * - `drafts`, `drafts-title`, `draft`, `draft-label`, `draft-note` and `draft-text` make up the list of drafts. It lets the user put them
- *   back one by one or all at once.
+ * - `drafts`, `drafts-title`, `draft`, `draft-label`, `draft-note`, `draft-text` and `draft-changes` make up the list of drafts. It lets
+ *   the user put them back one by one or all at once.
  */
 export class RtmLockElement extends HTMLElement {
   /** What the element is doing. */

@@ -175,5 +175,9 @@ export function saveEdits(): Promise<UnsavedEdits[]>;
 /** Calls the listener with `unsavedEdits()`, immediately and after each change, until you call the returned function. */
 export function watchUnsavedEdits(listener: (unsaved: UnsavedEdits[]) => void): () => void;
 
-/** Deletes the drafts of all users and locks in this tab, those of handles and those of `<rtm-lock>`. Call it at sign-out. */
+/**
+ * Deletes one user's drafts in this tab, those of handles and those of `<rtm-lock>`. Call it at sign-out.
+ * @param userId by default, the user of the page's newest client. On a page without a client, nothing is deleted unless you pass it.
+ */
+export function clearDrafts(userId: string | number): void;
 export function clearDrafts(): void;

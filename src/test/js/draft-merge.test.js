@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { differencesOf, mergeDraft } from "../../main/js/bar/draft-merge.js";
 import { offerDrafts } from "../../main/js/bar/draft-offers.js";
 import { diffArrays } from "../../main/js/dist/diff.min.mjs";
+import { restoredField } from "../../main/js/elements/field-merge.js";
 import { mulberry32 } from "./support/random.js";
 import { forEachSeed } from "./support/seeds.js";
 
@@ -84,3 +85,24 @@ test("draft_canBeChosen_ifTheLibraryCannotBeLoaded", () => {
   choice.use();
   assert.deepEqual([use, choice.differences.map(({ text }) => text), replaced], [undefined, ["theirs a", "a mine"], ["a mine"]]);
 });
+
+/** Each has the kind of a form's field, the base, the draft, the present value, the result, and whether the user has to choose. */
+const FIELDS = {
+  textarea: ["textarea", ["a b c"], ["x b c"], ["a b y"], ["x b y"], false],
+  overlappingText: ["text", ["a b c"], ["x b c"], ["z b y"], ["x b y"], true],
+  textWithoutABase: ["text", undefined, ["x b c"], ["a b y"], ["x b c"], true],
+  editorWithAString: [".CodeMirror", "a b c", "x b c", "a b y", "x b y", false],
+  editorWithATree: [".ql-container", [{ insert: "a" }], [{ insert: "a" }, { insert: "x" }], [{ insert: "y" }], undefined, true],
+  checkboxes: ["checkbox", [], ["red"], ["blue"], ["blue", "red"], false],
+  radioButtons: ["radio", [], ["red"], ["blue"], ["red"], true],
+  number: ["number", [""], ["1"], ["2"], ["1"], true],
+};
+
+for (const [name, [kind, before, value, present, result = value, mustChoose]] of Object.entries(FIELDS)) {
+  test(`draftOfAFormField_canBeRestored: ${name}`, () => {
+    const [draft, field] = [{ kind, before, value, text: `${value}` }, { value: present, text: () => `${present}` }];
+    const [restored, withoutLibrary] = [diffArrays, undefined].map((diff) => restoredField(diff, draft, field));
+    assert.deepEqual([restored.value, !!restored.differences], [result, mustChoose]);
+    assert.deepEqual([withoutLibrary.value, !!withoutLibrary.differences], [value, true]);
+  });
+}

@@ -2,6 +2,8 @@
 /** What becomes of a user's edits: the rows of the table in save-machine.js, and the other writers of a tab. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { pageUser } from "../../main/js/base/page-user.js";
+import { createDrafts } from "../../main/js/handle/drafts.js";
 import { clearDrafts, lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./support/in-memory.js";
 import { TabStorage, inWorld } from "./support/page.js";
@@ -38,8 +40,8 @@ const inTab = (story) => inMemory(async (scene) => {
 
 /** The next page of the tab has modules of its own. */
 async function draftsOfNextPage(userId) {
-  const { createDrafts } = await import(`../../main/js/handle/drafts.js?${Math.random()}`);
-  return createDrafts({ userId }, "value", DOC).list().map((json) => JSON.parse(json));
+  const nextPage = await import(`../../main/js/handle/drafts.js?${Math.random()}`);
+  return nextPage.createDrafts({ userId }, "value", DOC).list().map((json) => JSON.parse(json));
 }
 
 test("phase_hasAWordForEachWait", inTab(async ({ service, advance, alice, bob, data }) => {
@@ -409,11 +411,37 @@ test("clearDrafts_tellsSubscribers_andALogoutLeavesNoNewOne", inTab(async ({ adv
   type(" two");
   await advance(500);
   assert.equal(shown, 1);
-  clearDrafts();
+  clearDrafts("alice");
   assert.equal(shown, 0);
   alice.logout();
   await advance(500);
   assert.deepEqual(await draftsOfNextPage("alice"), []);
+}));
+
+for (const hasStorage of [true, false]) {
+  test(`clearDrafts_sparesThoseOfOtherUsers: storage ${hasStorage}`, inTab(async ({ service, advance, alice, data }) => {
+    if (!hasStorage) delete globalThis.sessionStorage;
+    const editors = [];
+    for (const rtm of [alice, await service.login("carol")]) {
+      const { handle, type } = editors[editors.push(editor(rtm, data, { autosave: false })) - 1];
+      await advance(500);
+      type(` by ${rtm.userId}`);
+      handle.release();
+      await advance(500);
+    }
+    clearDrafts(new Event("click"));
+    assert.deepEqual(editors.map(({ drafts }) => drafts()), [["first by alice"], []]);
+  }));
+}
+
+test("clearDrafts_onAPageWithoutAClient_needsTheUser", inTab(async () => {
+  createDrafts({ userId: "alice" }, "field", DOC).add('"mine"');
+  pageUser().userId = undefined;
+  clearDrafts();
+  assert.match(console.warn.mock.calls[0].arguments[0], /Pass the ID of the user/);
+  assert.equal(sessionStorage.length, 1);
+  clearDrafts("alice");
+  assert.equal(sessionStorage.length, 0);
 }));
 
 for (const status of [409, 500]) {

@@ -205,7 +205,7 @@ test("clearDrafts_lastsUntilTheNextChange_andSparesTheAppsData", () => {
   tab.open(1, "", { lockName: "8" }).set("other");
   const page = tab.open(1, "old");
   page.set("mine");
-  page.clearDrafts();
+  page.clearDrafts("alice");
   page.resume();
   assert.deepEqual([tab.content(), page.keepsAll()], ["apples", false]);
   page.set("more");

@@ -51,3 +51,8 @@
   step: remove `closedLost`
   differences:
     - BarTextName has changed from *
+
+- check: sdk
+  step: add `overwriteDraft` and `undoDiscard` to its translations
+  differences:
+    - TextName has changed from *

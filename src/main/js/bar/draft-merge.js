@@ -11,6 +11,7 @@ import { hasId, isRows } from "../handle/rows.js";
 
 /**
  * @typedef {typeof diffArrays} Diff
+ * @typedef {() => { diff?: Diff } | undefined} Library returns nothing while it is being loaded
  * @typedef {{ diff: Diff, overlaps: boolean }} Merge
  * @typedef {{ from: number, to: number, items: string[] }} Hunk replaces a range of the base
  * @typedef {(base: string[], mine: string[], theirs: string[]) => string[]} Resolver gets a range that both have changed
@@ -19,6 +20,28 @@ import { hasId, isRows } from "../handle/rows.js";
 
 /** Comparing takes time in the square of this. With more changes, all between the first and the last counts as one. */
 const CHANGES_MAX = 600;
+
+/**
+ * Returns a function that gives the library for comparing, and loads it at its first call. If that fails, the user can still choose
+ * between the two versions.
+ * @param {() => void} onLoaded
+ * @returns {Library}
+ */
+export function lazyLibrary(onLoaded) {
+  /** @type {ReturnType<Library>} */
+  let library;
+  /** @type {Promise<void> | undefined} */
+  let loading;
+  const load = async () => {
+    const loaded = await import("../dist/diff.min.mjs").catch(() => undefined);
+    library = { diff: loaded?.diffArrays };
+    onLoaded();
+  };
+  return () => {
+    loading ??= load();
+    return library;
+  };
+}
 
 /**
  * Splits a text into words and tags, each with the space before it. A date or an address is one word, so that no mixture of two appears.

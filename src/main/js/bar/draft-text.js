@@ -12,7 +12,7 @@ import { safely } from "../base/events.js";
 const BLOCKS = "p, div, br, hr, li, dt, dd, th, td, h1, h2, h3, h4, h5, h6, pre, blockquote, figcaption, summary";
 
 /** A document from `DOMParser` runs no scripts and loads nothing. @param {string} html */
-function textOfHtml(html) {
+export function textOfHtml(html) {
   const { body } = new DOMParser().parseFromString(html, "text/html");
   for (const image of body.querySelectorAll("img")) image.replaceWith(image.alt);
   for (const block of body.querySelectorAll(BLOCKS)) {

@@ -26,8 +26,6 @@ export const TEXTS = {
   unlabelledDraft: "What you entered",
   changedSince: "The same part has changed since. Your version would change it like this:",
   useDraft: "Restore",
-  overwriteDraft: "Use my version",
-  undoDiscard: "Undo discard",
   useAllDrafts: "Restore all",
   checkedDraft: "Selected",
   closedDiscarded: "Your changes to “{label}” were discarded.",

@@ -5,13 +5,17 @@
  */
 import { create, createButton } from "./dom.js";
 import { idOf } from "./ledger.js";
-/** @import { Edit } from "./ledger.js" */
+/** @import { Edit, Verdict } from "./ledger.js" */
 /** @import { Line } from "./view.js" */
 
 /**
  * The draft of one field as the list shows it.
- * @typedef {Omit<import("./form-edits.js").Offer, "draft" | "canUse" | "isOfThisData">
- *   & { draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text">, choice?: Choice }} Offer
+ * @typedef {Pick<Verdict, "hasChanged" | "isUnsaved" | "mayBeSaved"> & {
+ *   draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text">,
+ *   use?: (how: { takesFocus: boolean }) => void,
+ *   choice?: Choice,
+ *   discard: () => void,
+ * }} Offer
  *
  * @typedef {object} Choice lets the user put her version over a later change
  * @property {{ text: string, kind: "same" | "added" | "removed" }[]} differences what that would change

@@ -4,16 +4,17 @@
  * chooses.
  */
 import { safely } from "../base/events.js";
+import { restoredField } from "./field-merge.js";
 import { defaultsOf, formOf, isCovered, wasChangedByUser } from "./fields.js";
 import { idOf } from "./ledger.js";
 import { ownAttributeOf } from "./read-only.js";
 import { changedValues } from "./rendering.js";
+/** @import { Tools } from "../bar/draft-offers.js" */
+/** @import { Offer } from "./draft-list.js" */
 /** @import { Cause, Ledger, Reading, Verdict } from "./ledger.js" */
 /** @import { Part } from "./parts.js" */
 /** @import { Rendering } from "./rendering.js" */
 /** @import { UserActions } from "./user-actions.js" */
-
-/** @typedef {Verdict & { use?: (how: { takesFocus: boolean }) => void, discard: () => void }} Offer */
 
 const isHidden = (/** @type {Part} */ { kind }) => kind === "hidden";
 
@@ -59,11 +60,34 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     observe(part, () => (early ? "user" : "script"));
   };
 
-  /** @param {Verdict} verdict @param {UserActions} actions @returns {(() => void) | undefined} */
-  const writerOf = ({ draft, canUse }, actions) => {
+  /** @param {Verdict["draft"]} draft @param {unknown} value @param {UserActions} actions @returns {(() => void) | undefined} */
+  const writerOf = (draft, value, actions) => {
     const part = parts.get(idOf(draft));
-    if (!canUse || !part || !canTake(part, draft.value)) return undefined;
-    return () => actions.use(part, () => safely(() => part.widget.write?.(draft.value)));
+    if (!part || !canTake(part, value)) return undefined;
+    return () => actions.use(part, () => safely(() => part.widget.write?.(value)));
+  };
+
+  /**
+   * The ways to restore a draft.
+   * @param {Verdict} verdict @param {UserActions} actions @param {Tools["library"]} library
+   * @returns {Partial<Offer>}
+   */
+  const waysToRestore = ({ draft, field, canUse }, actions, library) => {
+    const loaded = field && !canUse && library();
+    const merged = loaded ? restoredField(loaded.diff, draft, field) : undefined;
+    const write = (canUse || merged) && writerOf(draft, merged ? merged.value : draft.value, actions);
+    if (!write) return {};
+
+    const use = ({ takesFocus } = { takesFocus: true }) => {
+      const part = /** @type {Part} */ (parts.get(idOf(draft)));
+      write();
+      // The ledger only recognizes a draft that its field shows unchanged. A widget that has refused the value must not cost the draft.
+      const [before, wanted, now] = [field?.value, merged?.value, readingOf(part)?.value].map((each) => JSON.stringify(each));
+      if (merged && (now === wanted || now !== before)) ledger.discard(draft);
+      if (takesFocus) part.fields?.[0].focus();
+    };
+    const differences = merged?.differences;
+    return differences ? { choice: { use, differences }, hasChanged: true } : { use, hasChanged: false };
   };
 
   /**
@@ -147,24 +171,22 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     /** After Back, restores each field's latest draft, unless the stored data has changed. @param {UserActions} actions */
     restore(actions) {
       for (const verdict of isFromHistory ? ledger.review().reverse() : []) {
-        const { draft, isOfThisData } = verdict;
-        const write = isOfThisData && !restored.has(idOf(draft)) && writerOf(verdict, actions);
+        const { draft, canUse, isOfThisData } = verdict;
+        const write = canUse && isOfThisData && !restored.has(idOf(draft)) && writerOf(draft, draft.value, actions);
         if (!write) continue;
         restored.add(idOf(draft));
         if (!ledger.isEdited(draft)) write();
       }
     },
 
-    /** @param {UserActions} actions @param {boolean} acceptsInput @returns {Offer[]} */
-    offers: (actions, acceptsInput) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
-      const { draft } = verdict;
-      const write = acceptsInput ? writerOf(verdict, actions) : undefined;
-      /** @type {Offer["use"]} */
-      const use = write && (({ takesFocus }) => {
-        write();
-        if (takesFocus) parts.get(idOf(draft))?.fields?.[0].focus();
-      });
-      return { ...verdict, use, discard: () => ledger.discard(draft) };
+    /** @param {UserActions} actions @param {boolean} acceptsInput @param {Omit<Tools, "say">} tools @returns {Offer[]} */
+    offers: (actions, acceptsInput, { library, onDiscard }) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
+      const { draft, hasChanged, isUnsaved, mayBeSaved } = verdict;
+      const discard = () => {
+        onDiscard(() => ledger.keep(draft));
+        ledger.discard(draft);
+      };
+      return { draft, hasChanged, isUnsaved, mayBeSaved, discard, ...(acceptsInput && waysToRestore(verdict, actions, library)) };
     }),
   };
 }

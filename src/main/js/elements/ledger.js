@@ -12,7 +12,7 @@
  * | the draft's value, and the server has just rendered the form from newer data | is deleted, because it was saved |
  * | the draft's value in any other case, as after a validation error | becomes an edit again, with the same `before` |
  * | `before`, or an earlier state of this edit that the user had submitted | can be restored with the button "Use" |
- * | anything else | is shown for copying |
+ * | anything else | can be merged with that value (field-merge.js) |
  *
  * Otherwise, a draft is deleted only when the app confirms its save, the user discards it, or it expires.
  */
@@ -50,7 +50,8 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  *
  * @typedef {object} Verdict how a draft relates to the form as it is now
  * @property {Edit} draft
- * @property {boolean} canUse the draft can be restored; otherwise it is only shown for copying
+ * @property {Reading} [field] absent if the form has no field that is certainly the draft's
+ * @property {boolean} canUse the draft can be restored as it is
  * @property {boolean} hasChanged the stored value of its field is not the one that the user began with
  * @property {boolean} isUnsaved the draft has certainly not been saved
  * @property {boolean} mayBeSaved it was submitted, and the data has changed since
@@ -216,7 +217,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return edit ? isAlike(edit.value, stored) || isBasedOn(edit, stored) : isAlike(fields.get(idOf(id))?.value, stored);
   };
 
-  /** Decides whether a draft can be restored with "Use", or can only be shown for copying. @param {Edit} draft @returns {Verdict} */
+  /** Decides whether a draft can be restored as it is. @param {Edit} draft @returns {Verdict} */
   const judge = (draft) => {
     const isOfThisData = draft.basis === rendering.basis;
     const found = fields.get(idOf(draft));
@@ -225,11 +226,13 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     const canUse = !!field && (isRecorded ? isBasedOn(draft, storedIn(field)) : isOfThisData);
     const mayBeSaved = wasSent(draft) && !isOfThisData;
     const isUnsaved = isRecorded ? !mayBeSaved : isOfThisData;
-    return { draft, canUse, hasChanged: !!field && isRecorded && !canUse, isUnsaved, mayBeSaved, isOfThisData };
+    return { draft, field, canUse, hasChanged: !!field && isRecorded && !canUse, isUnsaved, mayBeSaved, isOfThisData };
   };
 
   return {
     discard,
+    /** Takes back a `discard`. */
+    keep: (/** @type {Edit} */ draft) => drafts?.add(JSON.stringify(draft)),
     isEdited: (/** @type {FieldId} */ field) => edits.has(idOf(field)),
     hasEdits: () => hasUnreadEdits || openEdits().length > 0,
     /** Whether all the user's input, except passwords and files, is stored as drafts and so survives a reload. */

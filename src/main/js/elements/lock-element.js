@@ -3,6 +3,8 @@
  * The `<rtm-lock>` element. Every change of the lock or the form calls `render`, which computes the view with pure modules such as view.js
  * and freshness.js, and updates the DOM.
  */
+import { lazyLibrary } from "../bar/draft-merge.js";
+import { createUndoStack } from "../bar/undo.js";
 import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { freshTicket } from "../handle/tickets.js";
@@ -91,6 +93,8 @@ export class RtmLockElement extends BaseElement {
     onAction: (action) => this.#act(action),
     onDraftSettled: () => this.render(),
   });
+  #library = lazyLibrary(() => this.render());
+  #undos = createUndoStack(() => this.render());
   #observer = new MutationObserver((changes) => this.render(changes));
   /** @type {ReturnType<typeof createReadOnly> | undefined} */
   #readOnly;
@@ -308,8 +312,9 @@ export class RtmLockElement extends BaseElement {
   }
 
   #showBar() {
-    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.#view.acceptsInput);
-    this.#bar.show(this.#view, offers || []);
+    const [view, tools] = [this.#view, { library: this.#library, onDiscard: this.#undos.add }];
+    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, view.acceptsInput, tools);
+    this.#bar.show(this.#undos.hasAny() ? { ...view, actions: [...view.actions, "undoDiscard"] } : view, offers || []);
   }
 
   /** @returns {import("./view.js").Situation} */
@@ -347,6 +352,7 @@ export class RtmLockElement extends BaseElement {
     const known = this.#form;
     const isSameLock = JSON.stringify(known?.ref) === JSON.stringify(this.#ref);
     const isSameUser = !known?.userId || !this.#lock || known.userId === this.#lock.rtm.userId;
+    if (!isSameLock || !isSameUser) this.#undos.clear();
     const isInPlace = !!known && isSameLock && isSameUser && known.rendering.form === element;
     if (!isInPlace || known.rendering.version !== version) return this.#begin(isInPlace);
     // Read the form's initial values again, because the app's scripts may still be building the form. Stop once the user edits, because
@@ -556,6 +562,10 @@ export class RtmLockElement extends BaseElement {
   /** @param {Action} action */
   async #act(action) {
     if (action === "reload") return this.#reloadOnRequest();
+    if (action === "undoDiscard") {
+      this.#undos.undo();
+      return this.render();
+    }
     if (!this.#lock) return;
     const { handle } = this.#lock;
     if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);

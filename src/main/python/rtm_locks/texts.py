@@ -72,10 +72,12 @@ FORM_TEXTS = {
     "unchecked-draft": gettext_noop("Not selected"),
     "use-draft": gettext_noop("Use"),
     "use-all-drafts": gettext_noop("Use all"),
+    "overwrite-draft": gettext_noop("Use my version"),
     "discard-draft": gettext_noop("Discard"),
+    "undo-discard": gettext_noop("Undo discard"),
     "somebody": gettext_noop("Somebody else"),
     "earlier-drafts": gettext_noop("Your earlier text"),
-    "changed-since": gettext_noop("This field has changed since. Copy what you still need."),
+    "changed-since": gettext_noop("This field has changed since."),
 }
 OWNER_TEXTS = {
     "somebody": FORM_TEXTS["somebody"],

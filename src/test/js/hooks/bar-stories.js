@@ -59,7 +59,7 @@ const followsAnEditor = (mount) => async (scene) => {
   };
   // As in an app, the area around the bar stays visible when the bar is removed.
   scene.box.style.minHeight = "10em";
-  clearDrafts();
+  clearDrafts(scene.alice.userId);
   const bobs = lockHandle(scene.bob, PAPER);
   await bobs.acquire();
 
@@ -116,7 +116,7 @@ const settlesADraftFieldByField = (mount) => async (scene) => {
   };
   const press = (part, i = 0) => (partsOf(scene, part)[i].click(), scene.pass());
   const body = `<p>1 &lt; <b>2</b></p><ul><li>Oak</li></ul><img src="data:," alt="Photo" onerror="console.error('a script ran')">`;
-  clearDrafts();
+  clearDrafts(scene.alice.userId);
   await reopen(false);
   scene.edit({ name: "<i>Stool</i>", body, rows: [{ name: "Blue" }], price: 2, colour: "green" });
   stored = { ...first, name: "Armchair" };
@@ -148,7 +148,7 @@ export async function draft_isMergedWithALaterChange_afterADiscardThatIsUndone(s
   let stored = "We meet on Monday.";
   const options = { ...PAPER, load: () => ({ value: stored }), save: (_, { value }) => void (stored = value) };
   const inNotice = (part) => document.querySelector(`rtm-lock-notice [part~=${part}]`);
-  clearDrafts();
+  clearDrafts(scene.alice.userId);
   mountPlain(scene, { ...options, autosave: false });
   await scene.pass();
   scene.edit("We meet on Monday. Bring cake.");

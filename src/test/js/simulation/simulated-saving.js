@@ -185,7 +185,7 @@ class Tab {
     if (this.world.chance(0.5) && (await page.RTM.saveEdits()).length) return;
     page.visit = Symbol("visit");
     await rtm.logout();
-    if (!page.RTM.unsavedEdits().length) page.RTM.clearDrafts();
+    if (!page.RTM.unsavedEdits().length) page.RTM.clearDrafts(rtm.userId);
     this.world.after(1000, () => page.run(() => rtm.login().catch(() => {})));
   }
 

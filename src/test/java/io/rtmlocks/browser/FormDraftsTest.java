@@ -67,6 +67,34 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void draftOfAChangedField_isMergedOrChosen_andItsDiscardCanBeUndone() throws IOException {
+        site.record.set("body", "Made of oak. Ships in May.");
+        Page alice = openRecord("alice", "editing");
+        alice.fill(TITLE, "By Alice");
+        alice.fill(BODY, "Made of solid oak. Ships in May.");
+        site.record.set("title", "By Bob");
+        site.record.set("body", "Made of oak. Ships in June.");
+        makeStale(alice);
+        part(alice, "reload").click();
+
+        part(alice, "use-draft").click();
+        assertThat(alice.locator(BODY)).hasValue("Made of solid oak. Ships in June.");
+        assertThat(part(alice, "draft-changes").locator("del")).containsText("Bob");
+        assertThat(PageChecks.allAxeViolations(alice)).isEqualTo(List.of());
+
+        part(alice, "discard-draft").click();
+        assertThat(part(alice, "draft")).hasCount(0);
+        part(alice, "undo-discard").click();
+        assertThat(part(alice, "undo-discard")).isHidden();
+        part(alice, "overwrite-draft").click();
+        assertThat(part(alice, "draft")).hasCount(0);
+        alice.click("#save");
+
+        alice.waitForCondition(() -> site.record.get("title").equals("By Alice"));
+        assertThat(site.record.get("body")).isEqualTo("Made of solid oak. Ships in June.");
+    }
+
+    @Test
     void back_neverPutsOldTextIntoANewVersion() {
         site.lockAttributes = "warn-only";
         Page alice = openRecord("alice", "editing");
