@@ -100,7 +100,10 @@ const FIELDS = {
 
 for (const [name, [kind, before, value, present, result = value, mustChoose]] of Object.entries(FIELDS)) {
   test(`draftOfAFormField_canBeRestored: ${name}`, () => {
-    const [draft, field] = [{ kind, before, value, text: `${value}` }, { value: present, text: () => `${present}` }];
+    const [draft, field] = [
+      { kind, before, value, text: `${value}` },
+      { value: present, text: () => `${present}` },
+    ];
     const [restored, withoutLibrary] = [diffArrays, undefined].map((diff) => restoredField(diff, draft, field));
     assert.deepEqual([restored.value, !!restored.differences], [result, mustChoose]);
     assert.deepEqual([withoutLibrary.value, !!withoutLibrary.differences], [value, true]);
