@@ -765,6 +765,10 @@ components:
           heartbeatMs: {type: integer, minimum: 1}
           offlineAfterMs: {type: integer, minimum: 1}
           node: {type: string, description: The node that answers.}
+          frameBytesMax: {type: integer, minimum: 1, description: A larger frame from the client closes the connection.}
+          guardsRemovals: {const: true,
+            description: "The node honours `fencingToken` in `revokeLock` and `removeLock`. A node of 1.4.0 lacks this flag, and ignores
+              that field."}
           held: {type: array, items: {$ref: "#/components/schemas/Held"},
             description: The locks that a resumed session owns.}
           waiting: {type: array, items: {$ref: "#/components/schemas/Wait"},
@@ -773,15 +777,18 @@ components:
         - name: loggedIn
           summary: A new session.
           payload: {id: 1, errorCode: 0, timestamp: 1764100000000, userId: alice, sessionId: Zk1xw0bD3yQ5,
-            resumeToken: qx3vY8-first.k2, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1}
+            resumeToken: qx3vY8-first.k2, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1,
+            frameBytesMax: 65536, guardsRemovals: true}
         - name: bobLoggedIn
           summary: The session of another user.
           payload: {id: 1, errorCode: 0, timestamp: 1764100000000, userId: bob, sessionId: bHs83ndKq7aP,
-            resumeToken: aa91Lm-first.p0, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1}
+            resumeToken: aa91Lm-first.p0, resumed: false, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1,
+            frameBytesMax: 65536, guardsRemovals: true}
         - name: loggedInAgain
           summary: A session that holds one lock and waits for another.
           payload: {id: 20, errorCode: 0, timestamp: 1764100000000, userId: alice, sessionId: Zk1xw0bD3yQ5,
             resumeToken: qx3vY8-second.m7, resumed: true, heartbeatMs: 5000, offlineAfterMs: 15000, node: node-1,
+            frameBytesMax: 65536, guardsRemovals: true,
             held: [{channel: room, channelType: MESSAGE, lockName: seat-12, fencingToken: 1806438400000000, mode: exclusive}],
             waiting: [{channel: room, channelType: MESSAGE, lockName: seat-13, requestId: 4, position: 1, mode: exclusive}]}
     logout:
@@ -1447,6 +1454,8 @@ components:
           lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
           owner: {type: string, description: "Revokes the lock only from this user."}
           reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "Revokes only the grant with this fencing token."}
         # end of generated part
       examples:
         - name: revoke
@@ -1603,6 +1612,9 @@ components:
           lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
           onlyIfFree: {type: boolean, default: false,
             description: "If true, the request fails with -14007 `BUSY` while the lock has an owner."}
+          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+            description: "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is free, of its
+            latest grant."}
         # end of generated part
       examples:
         - name: remove

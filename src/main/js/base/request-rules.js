@@ -317,6 +317,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("lockName", name(-14005)),
     optional("owner", identifier()),
     optional("reason", text(200)),
+    optional("fencingToken", fencingToken),
   ],
   getLock: [
     optional("channelType", channelType, "MESSAGE"),
@@ -329,6 +330,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("channel", name(-10008)),
     required("lockName", name(-14005)),
     optional("onlyIfFree", flag, false),
+    optional("fencingToken", fencingToken),
   ],
   setChannelMetadata: [
     optional("channelType", channelType, "MESSAGE"),

@@ -25,7 +25,8 @@ info:
 
     Fields have the same names, limits and meanings as in the wire protocol, but an unknown field is refused. The schemas show the
     preferred form of each value. The service also accepts the forms that the protocol lists, such as `null` for an absent field. Every
-    `GET` can also be sent as `HEAD`. Times are milliseconds since 1970.
+    `GET` can also be sent as `HEAD`. Times are milliseconds since 1970. Conditions are fields, such as `majorRevision`, so a change with
+    `If-Match` or a similar header is refused.
 
     Every node serves this description at `/v1/openapi.yaml`, so that you can generate a typed client. It is tested with oazapfts, and
     with OpenAPI Generator for `java`, `typescript-fetch` and `typescript-axios`. Pass `-p disallowAdditionalPropertiesIfNotPresent=false`
@@ -243,8 +244,8 @@ paths:
       tags: [leases]
       summary: Releases the locks that the lease still has.
       description: |
-        Needs the right `release`, and `delegate` if another user has taken the lease. The status 410 means that nothing was left to
-        release.
+        Needs the rights `release` and `delegate` if another user has taken the lease, and `release` with `keepSeconds`. The status 410
+        means that nothing was left to release.
 
         With `keepSeconds`, the locks go back to the lease's user, and a page of that user that waits for one gets it at once. They are
         never free in between, and their holds and deadlines continue.
@@ -377,6 +378,9 @@ paths:
         # generated from RequestFields: REMOVE_LOCK query
         - {name: onlyIfFree, in: query, schema: {type: boolean},
           description: "If true, the request fails with -14007 `BUSY` while the lock has an owner. The default is false."}
+        - {name: fencingToken, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991},
+          description: "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is free, of its
+          latest grant."}
         # end of generated part
         - $ref: "#/components/parameters/idempotencyKey"
       responses:
@@ -887,6 +891,8 @@ components:
       properties:
         owner: {type: string, description: "Revokes the lock only from this user."}
         reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
+        fencingToken: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991,
+          description: "Revokes only the grant with this fencing token."}
       # end of generated part
     Revoked:
       type: object

@@ -125,7 +125,8 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         String signedOut = "the user was signed out at " + time(block.stampMillis());
         if (access.issuedAtUtcMillis() != Access.UNKNOWN) {
             return access.issuedAtUtcMillis() <= tokens.issuedUntilMillis()
-                    ? invalid(signedOut + ", after this token was issued: get a new one")
+                    ? invalid(signedOut + ", after this token was issued: get a new one"
+                            + ifDatedBack(tokens, access, nowMillis))
                     : null;
         }
         boolean mayBeOlder = tokens.lifeMillis() == RefusedTokens.UNKNOWN_LIFE
@@ -133,6 +134,14 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         return mayBeOlder
                 ? invalid(signedOut + ", and this token may be older: get a new one that has the claim iat")
                 : null;
+    }
+
+    /** Some issuers date their tokens minutes back. If this token is new, its age shows by how much. */
+    private static String ifDatedBack(RefusedTokens tokens, Access access, long nowMillis) {
+        long ageMillis = Math.max(0, nowMillis - access.issuedAtUtcMillis());
+        Instant acceptedFrom = time(tokens.issuedUntilMillis() + ageMillis + MILLIS_PER_SECOND);
+        return ". If this one is new, its issuer dates tokens back (iat), and the user can log in with a token that is"
+                + " fetched after " + acceptedFrom;
     }
 
     private static Instant time(long utcMillis) {

@@ -91,12 +91,15 @@ public final class TokenVerifier {
         }
     }
 
-    /** @throws LoginRefusedException with the reason if the token is invalid */
+    /**
+     * @param token may have white space around it, such as the line break of the file that it was read from
+     * @throws LoginRefusedException with the reason if the token is invalid
+     */
     public VerifiedToken verify(@Nullable String token, long nowUtcMillis) {
-        if (token == null || token.isEmpty()) {
+        if (token == null || token.isBlank()) {
             throw invalid("this server requires a token");
         }
-        String[] parts = token.split("\\.", -1);
+        String[] parts = token.strip().split("\\.", -1);
         if (parts.length != 3) {
             throw invalid("the token does not have three parts, separated by dots: it must be a signed JSON Web Token,"
                     + " not an opaque or encrypted one");

@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public record SessionTransfer(
      *     otherwise empty
      */
     public Confirmed refused(String laterGateway) {
-        return new Confirmed(sessionId, loginCount, false, List.of(), List.of(), null, laterGateway);
+        return new Confirmed(sessionId, loginCount, false, List.of(), List.of(), null, laterGateway, List.of());
     }
 
     /**
@@ -46,6 +47,10 @@ public record SessionTransfer(
      */
     @Since(15)
     public record Location(long epoch, List<Integer> shards, List<Integer> uncertainShards) {}
+
+    /** How much longer the owner of a grant gets tickets, and may write storage under it, without a token that allows that. */
+    @Since(22)
+    public record GracePeriod(GrantRef grant, long ticketsMillis, long writesMillis) {}
 
     @Override
     public void deliverTo(GatewayEndpoint endpoint) {
@@ -60,6 +65,7 @@ public record SessionTransfer(
      * @param queuedFrames the frames that arrived for the client before the shards learned that its connection had ended
      * @param location the shards that the session uses; null if the former gateway has no up-to-date knowledge of them
      * @param laterGateway the gateway that keeps the session because it has had a later attempt of the same login; else empty
+     * @param gracePeriods what the session keeps of its former rights, if the new gateway's token lacks them
      */
     public record Confirmed(
             String sessionId,
@@ -68,7 +74,8 @@ public record SessionTransfer(
             List<Effect.Loss> acknowledgedLosses,
             @Since(13) List<String> queuedFrames,
             @Since(15) @Nullable Location location,
-            @Since(15) String laterGateway)
+            @Since(15) String laterGateway,
+            @Since(22) List<GracePeriod> gracePeriods)
             implements GatewayMessage {
 
         @Override

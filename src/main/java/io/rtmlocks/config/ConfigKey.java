@@ -21,6 +21,7 @@ import static io.rtmlocks.config.ValueRule.seconds;
 import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.wire.RequestFrame;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +58,8 @@ public enum ConfigKey {
     HTTP_TLS_KEY("http.tlsKey", "", TEXT),
     HTTP_PUBLIC_URL("http.publicUrl", "", WEB_SOCKET_URL.orEmpty()),
     HTTP_THREADS("http.threads", "0", integer(0, 1_024)),
-    HTTP_FRAME_BYTES_MAX("http.frameBytesMax", "65536", integer(1_024, 16_777_216)),
+    HTTP_FRAME_BYTES_MAX(
+            "http.frameBytesMax", String.valueOf(RequestFrame.DEFAULT_BYTES_MAX), integer(1_024, 16_777_216)),
     HTTP_DEMO("http.demo", "false", oneOf("true", "false")),
 
     MANAGEMENT_HOST("management.host", "127.0.0.1", LISTEN_ADDRESS),

@@ -239,10 +239,11 @@ final class ClientConnection implements ClientSocket.Listener {
      * would reveal an overload, so the flood limit has to bound them.
      */
     private void onSessionRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
-        // After a token renewal, the shards check each waiting acquire against the new rights.
-        int waitsToCheck =
-                frame.operation() == Operation.RENEW_TOKEN ? session.requests().size() : 0;
-        int cost = admission.costOf(frame, length) + Cost.ofHoldings(waitsToCheck);
+        // After a token renewal, each grant and each waiting acquire is checked against the new rights.
+        int holdings = frame.operation() == Operation.RENEW_TOKEN
+                ? session.grants().size() + session.requests().size()
+                : 0;
+        int cost = admission.costOf(frame, length) + Cost.ofHoldings(holdings);
         admission.charge(session.account(), cost);
         socket.chargeFloodLimit(cost);
         switch (frame.operation()) {

@@ -329,7 +329,7 @@ final class Login implements PendingLogin {
     /** @param origin names the gateway from which the session must be fetched; null if the session is already at this gateway */
     private void resume(ClientSession session, @Nullable Claims origin) {
         resumedSession = session;
-        session.renewAccess(access);
+        session.renewAccess(access, gateway.timers().monotonicMillis());
         session.setOptions(options);
         session.requests().onEarlierIds(requestId);
         connection.logIn(session);
@@ -540,7 +540,9 @@ final class Login implements PendingLogin {
                     .flag("resumed", result == LoginResult.RESUMED)
                     .number("heartbeatMs", config.session().heartbeatMs())
                     .number("offlineAfterMs", config.session().offlineAfterMs())
-                    .text("node", config.node().name());
+                    .text("node", config.node().name())
+                    .number("frameBytesMax", config.http().frameBytesMax())
+                    .flag("guardsRemovals", true);
             if (result == LoginResult.RESUMED) {
                 out.list("held", held).list("waiting", waiting);
             }

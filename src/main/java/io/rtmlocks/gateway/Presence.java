@@ -145,7 +145,7 @@ final class Presence {
     /** Ends the subscriptions that the new token does not allow. The shards end the waiting acquires that it does not allow. */
     void renewAccess(ClientSession session, Access access) {
         subscriptions.endForbidden(session, access.rights());
-        session.renewAccess(access);
+        session.renewAccess(access, timers.monotonicMillis());
         shardSender.announceRights(session);
     }
 

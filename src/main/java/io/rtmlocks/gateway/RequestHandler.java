@@ -50,7 +50,7 @@ record RequestHandler(
      */
     boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)
             throws BadFrameException {
-        Request request = authorize(connection, session.access(), frame);
+        Request request = authorize(connection, session, frame);
         if (request == null
                 || !canBePending(connection, session, frame, request)
                 || !isStorable(connection, session, frame, request)) {
@@ -100,9 +100,14 @@ record RequestHandler(
     }
 
     /** @return the request, restricted to what the rights and its ticket allow; null if it has been refused */
-    private @Nullable Request authorize(ClientConnection connection, Access access, RequestFrame frame)
+    private @Nullable Request authorize(ClientConnection connection, ClientSession session, RequestFrame frame)
             throws BadFrameException {
         Request request = frame.toRequest();
+        Access access = session.access();
+        if (session.lostRights().covers(request, timers.monotonicMillis())
+                && access.rights().allowsOnlyInGracePeriod(request)) {
+            return request;
+        }
         try {
             String ticket = request instanceof Request.WriteMetadata ? frame.ticket() : null;
             return access.authorize(request, ticket, tickets, timers.utcMillis());

@@ -121,8 +121,10 @@ final class SessionLocator {
             bus.send(transfer.gateway(), transfer.refused(bus.address()));
         } else {
             session.shards().markUncertain(shardSender.shardCount(), timers.monotonicMillis());
+            List<SessionTransfer.GracePeriod> gracePeriods =
+                    session.lostRights().ifAllWereLost(session.rights(), timers.monotonicMillis());
             SessionTransfer.Confirmed confirmed =
-                    session.delivery().transferOut(transfer, locationOf(session, transfer));
+                    session.delivery().transferOut(transfer, locationOf(session, transfer), gracePeriods);
             presence.onTransferredElsewhere(session, transfer.gateway());
             bus.send(transfer.gateway(), confirmed);
         }
@@ -153,6 +155,7 @@ final class SessionLocator {
         if (isBeforeSearch && confirmed.location() != null) {
             session.shards().onMoveConfirmed();
         }
+        session.lostRights().add(confirmed.gracePeriods(), session.rights(), timers.monotonicMillis());
         PendingLogin login = session.pendingLogin();
         if (login != null) {
             login.onTransferConfirmed(session, confirmed);

@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionReplies {
 
+    private static final Rejection NOT_OWNER =
+            Rejection.of(Rejection.Kind.NOT_OWNER, "you do not own the grant that this request names");
+
     private final Subscriptions subscriptions;
     private final Admission admission;
     private final FanOutScheduler scheduler;
@@ -102,7 +105,11 @@ final class SessionReplies {
             return;
         }
         session.requests().complete(pending);
-        if (rejection != null) {
+        if (rejection != null && revealsTooMuch(rejection, pending.request(), session.rights())) {
+            Reply plain = Reply.Rejected.of(pending.request(), NOT_OWNER);
+            String frame = FrameWriter.reply(pending.id(), new StampedReply(stampedReply.utcMillis(), plain));
+            complete(session, pending, ErrorCode.NOT_OWNER, frame);
+        } else if (rejection != null) {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
         } else if (pending.request().readsChannel()) {
@@ -120,6 +127,15 @@ final class SessionReplies {
             }
             complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
         }
+    }
+
+    /** Anybody may send a release, but only a client with the right to release the lock learns whether it exists, and who owns it. */
+    private static boolean revealsTooMuch(Rejection rejection, Request request, Rights rights) {
+        String channel = request.channel().name();
+        return request.releasesOwnGrants()
+                && (rejection.kind() == Rejection.Kind.NOT_OWNER || rejection.kind() == Rejection.Kind.NO_SUCH_LOCK)
+                && !request.allLockNames().stream()
+                        .allMatch(lockName -> rights.allows(Operation.RELEASE_LOCK, channel, lockName));
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -155,7 +171,9 @@ final class SessionReplies {
             return;
         }
         session.requests().onReadAnswered(pending);
-        boolean mayWriteStorage = session.rights().allows(Operation.SET_METADATA, channel.name(), "");
+        boolean mayWriteStorage = session.rights().allows(Operation.SET_METADATA, channel.name(), "")
+                || session.lostRights()
+                        .covers(Operation.SET_METADATA, channel, lock.lockName(), timers.monotonicMillis());
         vertx.executeBlocking(tickets.prepare(channel, lock, utcMillis, mayWriteStorage), false)
                 .onSuccess(ticket -> {
                     Described fields = out -> out.channel(channel)

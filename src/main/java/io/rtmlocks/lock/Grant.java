@@ -144,7 +144,7 @@ final class Grant {
     void reportHeld(boolean isHeld, ApplyContext context) {
         if (context.hasExplicitGrants() && hasClient()) {
             GrantRef ref = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
-            context.effects.add(new Effect.GrantChanged(session.gateway, session.id, ref, isHeld));
+            context.effects.add(new Effect.GrantChanged(session.gateway, session.id, ref, isHeld, ttlSeconds));
         }
     }
 

@@ -129,6 +129,10 @@ final class Rejections {
         return notOwner(lock, lock.isFree() ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
     }
 
+    static Rejection staleToken(Lock lock, long fencingToken) {
+        return notOwner(lock, ownerText(lock) + ", and " + fencingToken + " is not its latest fencing token");
+    }
+
     static Rejection notOwner(Lock lock, String reason) {
         return new Rejection(Kind.NOT_OWNER, reason, detailOf(lock, null));
     }

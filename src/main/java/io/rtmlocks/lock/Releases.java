@@ -62,12 +62,16 @@ final class Releases {
         Commits.apply(request.commit(), grants, session, context);
     }
 
-    /** Takes the lock from all its owners. If the request names a user, only that user's sessions lose it. */
+    /** Takes the lock from all its owners. If the request names a user or a fencing token, only those grants end. */
     static void revoke(Lock lock, Session session, Request.RevokeLock request, ApplyContext context) {
         List<Grant> revoked = lock.grants.toList();
         revoked.removeIf(grant -> request.owner() != null && !request.owner().equals(grant.session.userId));
-        if (revoked.isEmpty()) {
+        boolean hasOwner = !revoked.isEmpty();
+        revoked.removeIf(grant -> request.fencingToken() != 0 && request.fencingToken() != grant.fencingToken);
+        if (!hasOwner) {
             context.reject(session, Rejections.nothingToRevoke(lock, request.owner()));
+        } else if (revoked.isEmpty()) {
+            context.reject(session, Rejections.staleToken(lock, request.fencingToken()));
         } else {
             Revocation revocation = request.revocation();
             context.revocation =
@@ -78,6 +82,24 @@ final class Releases {
                     new Reply.Revoked(lock.channelKey(), lock.name(), revoked.get(0).session.userId, revoked.size()));
             revoked.forEach(grant -> lock.endOwnership(grant, null, LockEvent.Cause.REVOKED, session.userId, context));
         }
+    }
+
+    static void remove(Lock lock, Session session, Request.RemoveLock request, ApplyContext context) {
+        if (request.onlyIfFree() && !lock.isFree()) {
+            context.reject(session, Rejections.busy(lock));
+        } else if (request.fencingToken() != 0 && !isLatest(lock, request.fencingToken())) {
+            context.reject(session, Rejections.staleToken(lock, request.fencingToken()));
+        } else {
+            lock.remove(
+                    session, () -> context.reply(session, new Reply.Removed(lock.channelKey(), lock.name())), context);
+        }
+    }
+
+    /** The latest grant of a free lock counts too, so that an app can release a grant and then remove its lock. */
+    private static boolean isLatest(Lock lock, long fencingToken) {
+        return lock.isFree()
+                ? lock.lastToken == fencingToken
+                : lock.grants.toList().stream().anyMatch(grant -> grant.fencingToken == fencingToken);
     }
 
     /**

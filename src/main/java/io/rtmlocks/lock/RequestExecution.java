@@ -205,16 +205,7 @@ final class RequestExecution {
     }
 
     private void removeLock(Request.RemoveLock request) {
-        withLock(request, lock -> {
-            if (request.onlyIfFree() && !lock.isFree()) {
-                context.reject(session, Rejections.busy(lock));
-            } else {
-                lock.remove(
-                        session,
-                        () -> context.reply(session, new Reply.Removed(request.channel(), lock.name())),
-                        context);
-            }
-        });
+        withLock(request, lock -> Releases.remove(lock, session, request, context));
     }
 
     private void getLock(Request.GetLock request) {

@@ -376,7 +376,8 @@ final class Sessions {
                     context.modeOf(grant.terms),
                     grant.endsInMillis(context),
                     grant.previousToken,
-                    grant.lock.limits.isFixed()));
+                    grant.lock.limits.isFixed(),
+                    grant.ttlSeconds));
         }
         List<LockView.QueuedRequest> queuedRequests = new ArrayList<>();
         for (Waiter waiter : session.waiters.values()) {

@@ -8,6 +8,7 @@ import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,8 +113,13 @@ final class GatewayStreams {
      */
     boolean isAllowed(String gateway, Command.ClientRequest command) {
         CommandBatch.GrantedRights granted = rightsOf(gateway, command.caller().sessionId());
-        return command.call() != null
-                || (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request());
+        Request request = command.request();
+        if (command.call() != null) {
+            return true;
+        }
+        return granted == null
+                ? Rights.NONE.allowsRequest(request)
+                : granted.rights().allowsRequest(request) || granted.rights().allowsOnlyInGracePeriod(request);
     }
 
     /** @return the latest rights that the gateway has sent for the session, or null if there are none */

@@ -194,7 +194,9 @@ final class MemoryGateway implements Transport {
                     .flag("resumed", isResumed)
                     .number("heartbeatMs", Times.HEARTBEAT_MILLIS)
                     .number("offlineAfterMs", Times.OFFLINE_AFTER_MILLIS)
-                    .text("node", NAME);
+                    .text("node", NAME)
+                    .number("frameBytesMax", RequestFrame.DEFAULT_BYTES_MAX)
+                    .flag("guardsRemovals", true);
             effects.stream()
                     .filter(effect -> isResumed && effect instanceof Effect.Resumed)
                     .map(Effect.Resumed.class::cast)

@@ -201,6 +201,10 @@ public final class RequestFields {
     static final Field FENCING_TOKEN = Field.of("fencingToken", new FencingToken())
             .means("The request succeeds only if this is the fencing token of the current grant. It requires"
                     + " `lockName`.");
+    static final Field REVOKED_TOKEN = FENCING_TOKEN.means("Revokes only the grant with this fencing token.");
+    static final Field REMOVED_TOKEN = FENCING_TOKEN.means(
+            "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is"
+                    + " free, of its latest grant.");
     static final Field ACQUIRE_ID = integer("acquireId", 1, SAFE_INTEGER_MAX)
             .means("The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a"
                     + " [late request](protocol/locks.md#late-requests).");
@@ -383,9 +387,9 @@ public final class RequestFields {
                         STORAGE,
                         MAJOR_REVISION,
                         THEN);
-            case REVOKE_LOCK -> inChannel(LOCK_NAME, OWNER, REASON);
+            case REVOKE_LOCK -> inChannel(LOCK_NAME, OWNER, REASON, REVOKED_TOKEN);
             case GET_LOCK -> inChannel(WITH_QUEUE, ONLY);
-            case REMOVE_LOCK -> inChannel(LOCK_NAME, ONLY_IF_FREE);
+            case REMOVE_LOCK -> inChannel(LOCK_NAME, ONLY_IF_FREE, REMOVED_TOKEN);
             case GET_TICKET -> inChannel(LOCK_NAME, FENCING_TOKEN, AFTER_ACQUIRE);
             case SET_METADATA, UPDATE_METADATA -> write(DATA);
             case REMOVE_METADATA -> write(REMOVED_DATA);
@@ -470,8 +474,8 @@ public final class RequestFields {
         LIST_LOCKS(List.of(NAMES_TO_READ, WITH_QUEUE), List.of()),
         GET_LOCK(List.of(WITH_QUEUE), List.of()),
         SET_LOCK(List.of(), List.of(TTL, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY, PUT_IF_EXISTS)),
-        REMOVE_LOCK(List.of(ONLY_IF_FREE), List.of()),
-        REVOKE_LOCK(List.of(), List.of(OWNER, REASON)),
+        REMOVE_LOCK(List.of(ONLY_IF_FREE, REMOVED_TOKEN), List.of()),
+        REVOKE_LOCK(List.of(), List.of(OWNER, REASON, REVOKED_TOKEN)),
         READ_JOURNAL(List.of(JOURNAL_LOCK, AFTER, LIMIT), List.of()),
         LIST_HOLDS(List.of(JOURNAL_LOCK, FROM_TIME, TO_TIME, AFTER, LIMIT), List.of()),
         READ_STORAGE(List.of(), List.of()),

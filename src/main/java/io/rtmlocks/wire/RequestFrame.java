@@ -84,6 +84,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestFrame {
 
+    /** The default of {@code http.frameBytesMax}. */
+    public static final int DEFAULT_BYTES_MAX = 65_536;
+
     private final FrameFields fields;
     private final Operation operation;
 
@@ -237,8 +240,13 @@ public final class RequestFrame {
                         channel, firstLockName(), fields.number(FENCING_TOKEN), fields.names(LOCK_NAMES), commit());
             case REVOKE_LOCK ->
                 new Request.RevokeLock(
-                        channel, lockName(), fields.textOrNull(OWNER), new Revocation("", fields.text(REASON)));
-            case REMOVE_LOCK -> new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE));
+                        channel,
+                        lockName(),
+                        fields.textOrNull(OWNER),
+                        new Revocation("", fields.text(REASON)),
+                        fields.number(FENCING_TOKEN));
+            case REMOVE_LOCK ->
+                new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE), fields.number(FENCING_TOKEN));
             case GET_LOCK -> new Request.GetLock(channel, fields.flag(WITH_QUEUE), "", 0, fields.name(ONLY));
             case GET_TICKET -> new Request.GetLock(channel, false, lockName(), fields.number(FENCING_TOKEN));
             case GET_METADATA -> new Request.GetMetadata(channel);

@@ -7,6 +7,7 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.SignOut.SeenTokens;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 /** Which logins a sign-out refuses. */
@@ -45,6 +46,20 @@ class SignOutTest {
             assertThat(isRefused(block, withIat(issuedMillis))).isEqualTo(seconds <= 0);
             assertThat(isRefused(block, withoutIat(issuedMillis))).isEqualTo(seconds <= 0);
         }
+    }
+
+    @Test
+    void newTokenThatIsDatedBack_isToldWhenTheNextOneWillWork() {
+        long datedBackMillis = 300_000;
+        UserBlock block = block(null, NOW, 0, SEEN, true);
+        long fetchedMillis = THIS_SECOND + 5_000;
+        Instant acceptedFrom = Instant.ofEpochMilli(THIS_SECOND + datedBackMillis + 1_000);
+
+        assertThat(SignOut.refusal(block, withIat(fetchedMillis - datedBackMillis), fetchedMillis)
+                        .reason())
+                .endsWith("fetched after " + acceptedFrom);
+        assertThat(isRefused(block, withIat(acceptedFrom.toEpochMilli() - datedBackMillis)))
+                .isFalse();
     }
 
     @Test

@@ -52,6 +52,7 @@ class TokenVerifierTest {
     static Stream<Arguments> good() {
         return Stream.of(
                 arguments("made by another program", sign(claims())),
+                arguments("read from a file", sign(claims()) + "\r\n"),
                 arguments("signed with the second secret", sign(header("HS256"), claims(), OTHER_SECRET)),
                 arguments("RS256", sign(header("RS256"), claims(), RSA_SIGNER)),
                 arguments("RS256 by a named key", sign(header("RS256").put("kid", "r1"), claims(), RSA_SIGNER)),

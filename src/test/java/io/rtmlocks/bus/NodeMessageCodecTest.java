@@ -67,7 +67,8 @@ class NodeMessageCodecTest {
                         List.of(new RandomValues(1).of(Effect.Loss.class)),
                         List.of("{}"),
                         new SessionTransfer.Location(7, List.of(1, 5), List.of(2)),
-                        "node.c"));
+                        "node.c",
+                        List.of(new RandomValues(1).of(SessionTransfer.GracePeriod.class))));
     }
 
     private static List<Effect> effects() {

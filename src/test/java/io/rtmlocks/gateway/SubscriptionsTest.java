@@ -214,7 +214,7 @@ class SubscriptionsTest {
     void owner_subscribesThroughTheLogAndGetsTheSharedSnapshot() {
         registerAlice();
         subscribeAt(alice, 1);
-        deliver(new Effect.GrantChanged("node.n", alice.sessionId, new GrantRef(CHANNEL, "l", 7), true));
+        deliver(new Effect.GrantChanged("node.n", alice.sessionId, new GrantRef(CHANNEL, "l", 7), true, 10));
 
         long id = subscribe(alice);
         assertThat(nextRequest()).isEqualTo(new Request.Subscribe(CHANNEL, false, false, false));
@@ -244,7 +244,7 @@ class SubscriptionsTest {
     void refusedSubscribe_leavesTheFormerSubscription() {
         registerAlice();
         subscribeAt(alice, 1);
-        deliver(new Effect.GrantChanged("node.n", alice.sessionId, new GrantRef(CHANNEL, "l", 7), true));
+        deliver(new Effect.GrantChanged("node.n", alice.sessionId, new GrantRef(CHANNEL, "l", 7), true, 10));
         long id = alice.send("subscribe", "channel", "c", "withLock", false);
         nextRequest();
 

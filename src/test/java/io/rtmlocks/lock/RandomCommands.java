@@ -386,16 +386,28 @@ final class RandomCommands {
         return dice < 75 ? lessFrequentRequest(dice, channel, lock) : write(dice, session, channel, lock);
     }
 
+    /** No fencing token, or that of a recent grant of this lock, which may have ended. */
+    private long guardOf(ChannelKey channel, String lock) {
+        List<Grant> ofLock = grants.stream()
+                .filter(grant -> grant.channel.equals(channel) && grant.lockName.equals(lock))
+                .toList();
+        return ofLock.isEmpty() || !option("guard", 40) ? 0 : pick(ofLock).token;
+    }
+
     private Request lessFrequentRequest(int dice, ChannelKey channel, String lock) {
         boolean flag = chance(50);
         boolean otherFlag = chance(50);
         if (dice < 60) {
-            return new Request.RemoveLock(channel, lock, flag);
+            return new Request.RemoveLock(channel, lock, flag, guardOf(channel, lock));
         }
         if (dice < 65) {
             String owner = chance(50) ? null : config.userOf(pick(config.sessions()));
             return new Request.RevokeLock(
-                    channel, lock, owner, new Revocation(otherFlag ? "Maria" : "", flag ? "a break" : ""));
+                    channel,
+                    lock,
+                    owner,
+                    new Revocation(otherFlag ? "Maria" : "", flag ? "a break" : ""),
+                    guardOf(channel, lock));
         }
         if (dice < 68) {
             return new Request.AskForLock(channel, lock, flag ? "may I?" : "");

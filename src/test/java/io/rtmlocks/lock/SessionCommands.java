@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * changeWait L                        takeOver own notice=20 reason=lunch acquire=3
  * forbidden #3 L                      promotion: the verdict of the leader on a wait
  * cancelAcquire L | removeLock L      acquire=3 | onlyIfFree
- * releaseLock L | revokeLock L        token=t1 acquire=3 to=bob keep | owner=bob reason=break by=Maria
+ * releaseLock L | revokeLock L        token=t1 acquire=3 to=bob keep | token=t1 owner=bob reason=break by=Maria
  * getTicket L                         token=t1
  * getLock | subscribe | unsubscribe   withQueue only=L | noLock withStorage withQueue
  * setChannelMetadata k:v k:v@3        major= lock=L token=t1 shared; update… alike; remove… k k@3, or nothing for all
@@ -209,7 +209,7 @@ final class SessionCommands {
                 yield new Request.CommitLock(channel, firstOf(name), token(line), listOf(name), commit(line));
             }
             case "revokeLock" -> revoke(channel, line);
-            case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"));
+            case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"), token(line));
             case "getTicket" -> new Request.GetLock(channel, false, line.word(), token(line));
             case "getLock" -> new Request.GetLock(channel, line.flag("withQueue"), "", 0, line.option("only", ""));
             case "subscribe" ->
@@ -265,9 +265,10 @@ final class SessionCommands {
         return name.contains(",") ? List.of(name.split(",")) : List.of();
     }
 
-    private static Request revoke(ChannelKey channel, ScriptLine line) {
+    private Request revoke(ChannelKey channel, ScriptLine line) {
         String owner = line.option("owner", "");
-        return new Request.RevokeLock(channel, line.word(), owner.isEmpty() ? null : owner, revocation(line));
+        return new Request.RevokeLock(
+                channel, line.word(), owner.isEmpty() ? null : owner, revocation(line), token(line));
     }
 
     private long token(ScriptLine line) {

@@ -44,6 +44,7 @@ public final class HttpApi {
     private static final Buffer DESCRIPTION = readDescription();
     private static final String BEARER = "Bearer ";
     private static final int KEY_LENGTH_MAX = 255;
+    private static final List<String> CONDITIONS = List.of("If-Match", "If-None-Match", "If-Unmodified-Since");
 
     /** A valid {@code X-Forwarded-Prefix}: only a path, so that a client cannot mistake a {@code Location} for the URL of another host. */
     private static final Pattern PREFIX = Pattern.compile("((?:/[\\w.~%@:+-]+){1,32})/?");
@@ -101,6 +102,7 @@ public final class HttpApi {
         Route route = routeOf(request, target);
         return backend.authenticate(tokenOf(request), body.length()).compose(access -> {
             HttpRequestGate.onAuthenticated(request);
+            refuseConditions(request, route);
             try {
                 Map<String, Object> urlFields = route.fieldsIn(target);
                 String scopedKey = scopedKeyOf(request, route, urlFields);
@@ -147,6 +149,18 @@ public final class HttpApi {
                 .replace("GET", "GET, HEAD");
         request.response().putHeader(HttpHeaders.ALLOW, methods);
         throw new Problem(HttpURLConnection.HTTP_BAD_METHOD, ErrorCode.MALFORMED, "this path allows only " + methods);
+    }
+
+    /** The API has no entity tags or dates. A change that ignored such a condition could overwrite what its sender has not seen. */
+    private static void refuseConditions(HttpServerRequest request, Route route) {
+        for (String header : CONDITIONS) {
+            if (!route.method().equals("GET") && request.headers().contains(header)) {
+                throw new Problem(
+                        ErrorCode.MALFORMED,
+                        "the header " + header + " is not supported: make the change conditional with"
+                                + " 'majorRevision', 'revision', 'fencingToken' or 'ifExists'");
+            }
+        }
     }
 
     /** Treats HEAD as GET. Vert.x leaves the body out of the response to HEAD. */

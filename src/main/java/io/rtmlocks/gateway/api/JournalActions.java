@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** The operations that read the journal of a channel. */
 final class JournalActions {
 
+    /** In 1973. A smaller number, other than 0, is not meant as milliseconds. */
+    private static final long EARLIEST_MILLIS = 100_000_000_000L;
+
     private JournalActions() {}
 
     static Future<Response> events(ApiCall call) throws BadFrameException {
@@ -90,12 +93,20 @@ final class JournalActions {
         String text = call.fields().text(field).replace(' ', '+');
         try {
             return text.matches("[0-9]{1,18}")
-                    ? Long.parseLong(text)
+                    ? checkedMillis(field, Long.parseLong(text))
                     : OffsetDateTime.parse(text).toInstant().toEpochMilli();
         } catch (DateTimeParseException | ArithmeticException e) {
             throw new Problem(
                     ErrorCode.MALFORMED,
                     "'" + field.name() + "' must be a time such as 2026-03-03T09:00:00Z, or milliseconds since 1970");
         }
+    }
+
+    private static long checkedMillis(Field field, long millis) {
+        if (millis != 0 && millis < EARLIEST_MILLIS) {
+            throw new Problem(
+                    ErrorCode.MALFORMED, "'" + field.name() + "' looks like seconds: give milliseconds since 1970");
+        }
+        return millis;
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * The operations on leases. The caller needs the right {@code delegate} to take a lease for another user, or to use a lease that another
- * user has taken.
+ * user has taken. It needs no right to free the locks of a lease that it has taken itself.
  */
 final class LeaseActions {
 
@@ -93,7 +93,7 @@ final class LeaseActions {
                 && rights.allowsDelegation(request.channel().name(), ALL_LOCKS)) {
             return call.send(request);
         }
-        if (!rights.onAllLocks().allowsRequest(request)) {
+        if (!onlyFrees(request) && !rights.onAllLocks().allowsRequest(request)) {
             throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request) + rights.advice());
         }
         return call.read(new Lease.Get(request.channel(), id)).transform(read -> {
@@ -116,13 +116,21 @@ final class LeaseActions {
         return failure instanceof Problem problem && problem.code() == ErrorCode.NOT_OWNER;
     }
 
+    private static boolean onlyFrees(Request request) {
+        return request instanceof Lease.End end && end.keepSeconds() == 0;
+    }
+
     private static void checkRights(ApiCall call, Request request, Lease.View lease) {
+        boolean isOwn = lease.lease().takenBy().equals(call.userId());
+        if (isOwn && onlyFrees(request)) {
+            return;
+        }
         List<String> lockNames =
                 lease.locks().stream().map(Lease.Member::lockName).toList();
         if (!lockNames.stream().allMatch(name -> call.access().rights().allowsRequest(request, name))) {
             throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request));
         }
-        if (!lease.lease().takenBy().equals(call.userId())) {
+        if (!isOwn) {
             checkDelegation(call, lease.channel(), lockNames);
         }
     }

@@ -33,6 +33,7 @@ public final class ClientSession {
     private final FrameDelivery delivery = new FrameDelivery();
     private final SessionShards shards = new SessionShards();
     private final SessionGrants grants = new SessionGrants();
+    private final LostRights lostRights = new LostRights(grants);
     private Access access;
     private @Nullable Account account;
     private @Nullable RequestRates rates;
@@ -95,7 +96,14 @@ public final class ClientSession {
         return access.rights();
     }
 
-    public void renewAccess(Access newAccess) {
+    public LostRights lostRights() {
+        return lostRights;
+    }
+
+    public void renewAccess(Access newAccess, long nowMillis) {
+        if (!newAccess.rights().equals(rights())) {
+            lostRights.onRightsChanged(rights(), newAccess.rights(), nowMillis);
+        }
         access = newAccess;
     }
 
@@ -205,11 +213,12 @@ public final class ClientSession {
     /** Estimates the heap that the session takes and that no connection accounts for, see {@link Leftovers}. */
     long leftoverBytes() {
         return isConnected()
-                ? delivery.lossBytes()
+                ? delivery.lossBytes() + lostRights.bytes()
                 : SessionBytes.ofClosed(userId, access)
                         + requestBytes
                         + requests.bytes()
                         + grants.bytes()
+                        + lostRights.bytes()
                         + delivery.lossBytes()
                         + delivery.queuedBytes();
     }

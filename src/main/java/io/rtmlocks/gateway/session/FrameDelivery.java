@@ -240,7 +240,9 @@ public final class FrameDelivery {
 
     /** Tells the next gateway which recent losses the client has acknowledged, and which frames it has not received. */
     public SessionTransfer.Confirmed transferOut(
-            SessionTransfer transfer, SessionTransfer.@Nullable Location location) {
+            SessionTransfer transfer,
+            SessionTransfer.@Nullable Location location,
+            List<SessionTransfer.GracePeriod> gracePeriods) {
         List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);
         unacknowledgedLosses.forEach(each -> acknowledged.remove(each.loss));
         acknowledged.removeAll(queuedLosses);
@@ -251,7 +253,8 @@ public final class FrameDelivery {
                 acknowledged,
                 List.copyOf(queuedFrames),
                 location,
-                "");
+                "",
+                gracePeriods);
     }
 
     /**

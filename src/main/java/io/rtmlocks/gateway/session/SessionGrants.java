@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,56 +30,63 @@ public final class SessionGrants {
         return order != 0 ? order : Long.compare(one.fencingToken(), other.fencingToken());
     };
 
-    private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
+    private record Details(int shard, int ttlSeconds) {}
+
+    private final NavigableMap<GrantRef, Details> grants = new TreeMap<>(BY_LOCK);
 
     public void onResumed(int shard, Effect.Resumed resumed) {
-        shardsByGrant.values().removeIf(each -> each == shard);
+        grants.values().removeIf(each -> each.shard == shard);
         for (LockView.HeldLock held : resumed.heldLocks()) {
-            shardsByGrant.put(held.grant(), shard);
+            grants.put(held.grant(), new Details(shard, held.ttlSeconds()));
         }
     }
 
     public void onChanged(int shard, Effect.GrantChanged change) {
         if (change.isHeld()) {
-            shardsByGrant.put(change.grant(), shard);
+            grants.put(change.grant(), new Details(shard, change.ttlSeconds()));
         } else {
-            shardsByGrant.remove(change.grant());
+            grants.remove(change.grant());
         }
     }
 
     public boolean hasAny() {
-        return !shardsByGrant.isEmpty();
+        return !grants.isEmpty();
     }
 
     public boolean hasAnyIn(int shard) {
-        return shardsByGrant.containsValue(shard);
+        return grants.values().stream().anyMatch(each -> each.shard == shard);
     }
 
     public Stream<GrantRef> in(ChannelKey channel) {
         return Stream.iterate(
-                shardsByGrant.ceilingKey(new GrantRef(channel, "", 0)),
+                grants.ceilingKey(new GrantRef(channel, "", 0)),
                 grant -> grant != null && grant.channel().equals(channel),
-                shardsByGrant::higherKey);
+                grants::higherKey);
     }
 
     /** @return null unless the session owns the lock */
     public @Nullable GrantRef find(ChannelKey channel, String lockName) {
-        GrantRef next = shardsByGrant.ceilingKey(new GrantRef(channel, lockName, 0));
+        GrantRef next = grants.ceilingKey(new GrantRef(channel, lockName, 0));
         return next != null && next.channel().equals(channel) && next.lockName().equals(lockName) ? next : null;
     }
 
+    /** Passes each grant to the action, with its ttl in seconds. */
+    void forEach(ObjIntConsumer<GrantRef> action) {
+        grants.forEach((grant, details) -> action.accept(grant, details.ttlSeconds));
+    }
+
     public int size() {
-        return shardsByGrant.size();
+        return grants.size();
     }
 
     long bytes() {
-        return shardsByGrant.keySet().stream()
+        return grants.keySet().stream()
                 .mapToLong(grant -> SessionBytes.ofGrant(grant.channel(), grant.lockName()))
                 .sum();
     }
 
     /** @return the grants to list in a heartbeat, or null if there are too many */
     public @Nullable Collection<GrantRef> listed() {
-        return shardsByGrant.size() > LoginOptions.HELD_MAX ? null : shardsByGrant.keySet();
+        return grants.size() > LoginOptions.HELD_MAX ? null : grants.keySet();
     }
 }

@@ -244,8 +244,11 @@ public final class ShardSender {
     public void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
             Request request = pending.request();
+            Rights rights = session.rights();
             if (shardOf(request.channel()) == shard
-                    && (pending.isWaitingAcquire() || session.rights().allowsRequest(request))) {
+                    && (pending.isWaitingAcquire()
+                            || rights.allowsRequest(request)
+                            || rights.allowsOnlyInGracePeriod(request))) {
                 send(session, pending);
             }
         }

@@ -86,9 +86,16 @@ public sealed interface Effect {
     /**
      * An online session has gained or lost a grant, for any reason. Together with {@link Resumed}, this tells the gateway all grants of the
      * session. The gateway cannot infer them from replies, because a reply may be a repetition of an old one.
+     *
+     * @param ttlSeconds the ttl of the grant
      */
     @Since(14)
-    record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {}
+    record GrantChanged(
+            String gateway,
+            String sessionId,
+            GrantRef grant,
+            boolean isHeld,
+            @Since(22) int ttlSeconds) implements Effect {}
 
     /**
      * A snapshot of a channel for a new subscription, or for one that missed events. The session sees every event after it.

@@ -161,7 +161,8 @@ public record LockView(
             @Since(14) @Nullable Mode mode,
             @Since(14) long endsInMillis,
             @Since(15) long previousToken,
-            @Since(15) boolean isFixed)
+            @Since(15) boolean isFixed,
+            @Since(22) int ttlSeconds)
             implements Described {
 
         public GrantRef grant() {

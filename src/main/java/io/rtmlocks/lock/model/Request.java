@@ -54,6 +54,11 @@ public sealed interface Request {
         return null;
     }
 
+    /** Whether the request is a session's release or commit, which can end only the grants of that session or its user. */
+    default boolean releasesOwnGrants() {
+        return this instanceof ReleaseLock || this instanceof CommitLock;
+    }
+
     /** Whether the request may take the lock from another user. */
     default boolean revokes() {
         TakeOverTerms terms = takeOver();
@@ -304,17 +309,40 @@ public sealed interface Request {
     /**
      * @param owner the user who must own the lock, null for any
      * @param revocation who revokes the lock, and why. An empty {@code by} means the user of the requesting session
+     * @param fencingToken the token of the one grant to revoke, 0 for any
      */
     record RevokeLock(
-            ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) implements Request {
+            ChannelKey channel,
+            String lockName,
+            @Nullable String owner,
+            Revocation revocation,
+            @Since(22) long fencingToken)
+            implements Request {
+
+        public RevokeLock(ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) {
+            this(channel, lockName, owner, revocation, 0);
+        }
+
         @Override
         public Operation operation() {
             return Operation.REVOKE_LOCK;
         }
     }
 
-    /** @param onlyIfFree reject the request while the lock has an owner */
-    record RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree) implements Request {
+    /**
+     * @param onlyIfFree reject the request while the lock has an owner
+     * @param fencingToken the token of a current grant or, if the lock is free, of its latest grant; 0 for any
+     */
+    record RemoveLock(
+            ChannelKey channel,
+            String lockName,
+            boolean onlyIfFree,
+            @Since(22) long fencingToken) implements Request {
+
+        public RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree) {
+            this(channel, lockName, onlyIfFree, 0);
+        }
+
         @Override
         public Operation operation() {
             return Operation.REMOVE_LOCK;

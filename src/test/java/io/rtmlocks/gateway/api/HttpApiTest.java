@@ -285,14 +285,60 @@ class HttpApiTest {
         worker.post(own + "/commit", JsonObject.of("then", "remove")).expect(403);
         worker.post(own + "/commit", JsonObject.of("storage", items("k", "v"))).expect(403);
         worker.get("channels/rights/locks").expect(403);
-        as("shop", "rights/a=release").send("DELETE", ofShop, null).expect(403);
-        as("shop", "other=*").send("DELETE", ofShop + "0", null).expect(403);
+        as("shop", "rights/a=release")
+                .send("DELETE", ofShop + "?keepSeconds=60", null)
+                .expect(403);
+        as("shop", "other=*").send("DELETE", ofShop + "0?keepSeconds=60", null).expect(403);
+        as("support", "rights=delegate").send("DELETE", ofShop, null).expect(403);
         as("mallory", "rights=*").send("DELETE", ofShop, null).expect(403);
 
         as("support", "rights=release,delegate").send("DELETE", ofShop, null).expect(204);
         worker.send("PATCH", own, JsonObject.of("seconds", 5)).expect(200);
         worker.send("DELETE", own, null).expect(204);
         worker.send("DELETE", own, null).expect(410);
+    }
+
+    @Test
+    void callerThatHasLostItsRights_canStillEndItsOwnLease() {
+        String lease = take(as("worker", "former=*"), "former");
+        ApiClient worker = as("worker", "other=*");
+
+        worker.send("PATCH", lease, JsonObject.of("seconds", 5)).expect(403);
+        worker.send("DELETE", lease, null).expect(204);
+
+        assertThat(lock("former", "a").getString("owner")).isEmpty();
+    }
+
+    @Test
+    void staleFencingToken_neitherRevokesNorRemoves() {
+        shop.send("DELETE", take(shop, "stale"), null).expect(204);
+        take(shop, "stale");
+        long token = lock("stale", "a").getLong("fencingToken");
+        String path = "channels/stale/locks/a";
+
+        shop.post(path + "/revoke", JsonObject.of("fencingToken", token - 1)).expect(409);
+        shop.send("DELETE", path + "?fencingToken=" + (token - 1), null).expect(409);
+        assertThat(lock("stale", "a").getLong("fencingToken")).isEqualTo(token);
+
+        shop.post(path + "/revoke", JsonObject.of("fencingToken", token)).expect(200);
+        shop.send("DELETE", path + "?fencingToken=" + token, null).expect(204);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"If-Match", "If-None-Match", "If-Unmodified-Since"})
+    void conditionalHeader_isRefusedInsteadOfIgnored(String header) {
+        ApiClient conditional = shop.withHeader(header, "\"1\"");
+
+        conditional
+                .send("PATCH", "channels/conditions/storage", JsonObject.of("data", items("k", "v")))
+                .expect(400);
+
+        assertThat(conditional
+                        .get("channels/conditions/storage")
+                        .expect(200)
+                        .json()
+                        .getInteger("totalCount"))
+                .isZero();
     }
 
     @Test

@@ -92,7 +92,8 @@ class JournalApiTest {
         assertThat(all.getBoolean("complete")).isFalse();
         assertThat(objects(later, "holds").map(hold -> hold.getString("owner"))).containsExactly("bob");
         assertThat(later.getBoolean("complete")).isTrue();
-        assertThat(read("hall-3/journal/holds?to=1000").getJsonArray("holds")).isEmpty();
+        assertThat(read("hall-3/journal/holds?to=1000000000000").getJsonArray("holds"))
+                .isEmpty();
     }
 
     @Test
@@ -113,8 +114,14 @@ class JournalApiTest {
     void badRequests_areRefused() {
         assertThat(shop.get("channels/documents/journal").expect(404).json().getString("cause"))
                 .isEqualTo("NO_JOURNAL");
-        for (String query :
-                List.of("?after=1", "?limit=0", "?limit=1001", "?lock=", "/holds?from=Tuesday", "/holds?from=2&to=1")) {
+        for (String query : List.of(
+                "?after=1",
+                "?limit=0",
+                "?limit=1001",
+                "?lock=",
+                "/holds?from=Tuesday",
+                "/holds?from=1800000000002&to=1800000000001",
+                "/holds?to=1800000000")) {
             shop.get("channels/hall-5/journal" + query).expect(400);
         }
     }

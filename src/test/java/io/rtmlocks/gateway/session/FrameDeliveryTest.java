@@ -28,7 +28,7 @@ class FrameDeliveryTest {
 
     private List<String> framesWhilePending(Long... ids) {
         delivery.dropSupersededReplies(List.of(ids)::contains);
-        return delivery.transferOut(TRANSFER, null).queuedFrames();
+        return delivery.transferOut(TRANSFER, null, List.of()).queuedFrames();
     }
 
     @Test
@@ -36,7 +36,7 @@ class FrameDeliveryTest {
         FrameDelivery former = new FrameDelivery();
         List.of(refusal(1), refusal(10)).forEach(former::send);
         delivery.send(grant(10));
-        delivery.continueAfter(former.transferOut(TRANSFER, null));
+        delivery.continueAfter(former.transferOut(TRANSFER, null, List.of()));
 
         assertThat(framesWhilePending()).containsExactly(refusal(1), grant(10));
     }

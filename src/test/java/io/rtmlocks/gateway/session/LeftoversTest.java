@@ -22,7 +22,7 @@ class LeftoversTest {
                 new ClientSession("s", userId, Authenticator.Access.withoutToken(userId, Rights.ALL, null));
         for (int i = 0; i < grants; i++) {
             GrantRef grant = new GrantRef(new ChannelKey(ChannelType.MESSAGE, "c"), "l" + i, 1);
-            session.grants().onChanged(0, new Effect.GrantChanged("g", "s", grant, true));
+            session.grants().onChanged(0, new Effect.GrantChanged("g", "s", grant, true, 10));
         }
         leftovers.count(session);
         return session;

@@ -86,7 +86,8 @@ final class EventRules {
     void reportGrant(ModelHolder holder, boolean isHeld) {
         if (holder.session.online && !holder.isLeft && holder.lease == null) {
             GrantRef grant = new GrantRef(holder.lock.channel, holder.lock.name, holder.fencingToken);
-            model.effects.add(new Effect.GrantChanged(holder.session.gateway, holder.session.id, grant, isHeld));
+            model.effects.add(new Effect.GrantChanged(
+                    holder.session.gateway, holder.session.id, grant, isHeld, holder.ttlSeconds));
         }
     }
 

@@ -176,6 +176,16 @@ final class LockLifecycleRules {
                         oracle.replies.currentOwner(lock));
                 return;
             }
+            List<Long> latestTokens = owner == null
+                    ? List.of(lock.lastToken)
+                    : model.holdersOf(lock).stream()
+                            .map(holder -> holder.fencingToken)
+                            .toList();
+            if (command.fencingToken() != 0 && !latestTokens.contains(command.fencingToken())) {
+                oracle.replies.reject(
+                        session, command, Rejection.Kind.NOT_OWNER, null, oracle.replies.currentOwner(lock));
+                return;
+            }
             removeWithGrants(
                     lock,
                     session.userId,

@@ -156,6 +156,7 @@ final class ReleaseRules {
         oracle.requests.withLock(command, (session, lock) -> {
             List<ModelHolder> revoked = model.holdersOf(lock).stream()
                     .filter(holder -> command.owner() == null || command.owner().equals(holder.session.userId))
+                    .filter(holder -> command.fencingToken() == 0 || command.fencingToken() == holder.fencingToken)
                     .toList();
             if (revoked.isEmpty()) {
                 oracle.replies.reject(

@@ -208,7 +208,8 @@ final class ViewRules {
                         holder.mode(),
                         oracle.grantTimes.endsInMillis(holder),
                         holder.previousToken,
-                        holder.lock.isFixed))
+                        holder.lock.isFixed,
+                        holder.ttlSeconds))
                 .toList();
     }
 

@@ -35,7 +35,7 @@ public final class ClientLogins {
     private static final long EXPIRY_UTC_MILLIS = 1_900_000_000_000L;
 
     public static final String ALL_RIGHTS = "*=*";
-    private static final String RIGHTS_TO_READ_AND_WRITE = "*=subscribe,get,storage.read,storage.write";
+    private static final String RIGHTS_TO_READ = "*=subscribe,get,storage.read";
     private static final int RELOAD_MILLIS_MAX = 60_000;
 
     private final String user;
@@ -121,9 +121,9 @@ public final class ClientLogins {
     boolean nextToken(boolean mayLackRights) {
         String former = token;
         token = hasAllRights() && hasChangingRights && mayLackRights
-                ? Stream.of(",create", ",set", ",acquire", ",release", ",revoke", ",remove")
+                ? Stream.of(",create", ",set", ",acquire", ",release", ",revoke", ",remove", ",storage.write")
                         .filter(each -> random.nextInt(3) > 0)
-                        .collect(Collectors.joining("", RIGHTS_TO_READ_AND_WRITE, ""))
+                        .collect(Collectors.joining("", RIGHTS_TO_READ, ""))
                 : ALL_RIGHTS;
         boolean hasOtherRights = isRenewalRefused || !token.equals(former);
         isRenewalRefused = false;

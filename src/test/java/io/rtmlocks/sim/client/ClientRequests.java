@@ -241,7 +241,7 @@ public final class ClientRequests {
             simulation.notifyInvariants(invariant -> invariant.onRefused(client, id));
             client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);
-        } else if (code == FORBIDDEN) {
+        } else if (code == FORBIDDEN && !pendingRequest.op().equals("releaseLock")) {
             simulation.count("requests without a right");
             client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);

@@ -68,12 +68,12 @@ final class RandomRequests {
         } else if (perMille < 870) {
             return setLock();
         } else if (perMille < 882) {
-            return new Draft("revokeLock", anyLock())
+            return withGuard(new Draft("revokeLock", anyLock()))
                     .maybe(30, "owner", this::anyUser)
                     .maybe(50, "reason", () -> "a break")
                     .frame;
         } else if (perMille < 889) {
-            return new Draft("removeLock", anyLock()).maybe(50, "onlyIfFree", random::nextBoolean).frame;
+            return withGuard(new Draft("removeLock", anyLock())).maybe(50, "onlyIfFree", random::nextBoolean).frame;
         } else if (perMille < 920) {
             return new Draft(Frames.of("getLock", anyChannel()))
                     .maybe(50, "withQueue", random::nextBoolean)
@@ -189,6 +189,10 @@ final class RandomRequests {
             write.frame.remove("lockName");
         }
         return write.frame;
+    }
+
+    private Draft withGuard(Draft draft) {
+        return client.logins().isEarlierRelease() ? draft : withToken(draft);
     }
 
     private Draft withToken(Draft draft) {
