@@ -7,7 +7,8 @@ import { rtm } from "./locks.js";
 export function showViewers(id, show) {
   const lock = { channel: "documents", lockName: `viewers of ${id}` };
   const handle = lockHandle(rtm, { ...lock, mode: "shared" });
-  const unsubscribe = rtm.lock.owner(lock).subscribe(({ users }) => show(users));
+  // A user with two tabs holds the lock twice.
+  const unsubscribe = rtm.lock.owner(lock).subscribe(({ users }) => show([...new Set(users)]));
   return () => {
     unsubscribe();
     handle.update(null);

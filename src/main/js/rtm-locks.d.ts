@@ -115,9 +115,8 @@ export interface LoginReply extends Reply {
    * The locks that the session holds. Present only if `resumed` is true. Calling `acquireLock` for one of them returns its grant
    * immediately.
    *
-   * After a reload, the SDK releases these locks after 10 seconds unless the app has read this property or acquired them again. After
-   * navigating to another page of the site, acquire the locks that the new page needs within 2 seconds. The SDK releases the rest, as if
-   * the first page's tab had been closed.
+   * Acquire the locks that this page needs within 10 seconds after a reload, or 2 seconds after navigating to another page of the site.
+   * The SDK releases the rest, and emits `lockLost` with the cause `UNCLAIMED`.
    */
   held?: (LockRef & Pick<GrantFields, "fencingToken" | "mode" | "endsInMs" | "keptMs" | "previousToken" | "renewable">)[];
   /**
@@ -407,7 +406,10 @@ export interface AcquireOptions {
    * Defaults to `false` in `acquireLock`, but to `true` in `keepLock`, handles and hooks.
    */
   create?: boolean;
-  /** The maximum time to wait in the queue when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. */
+  /**
+   * The maximum time to wait when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. If the service
+   * cannot be reached, the call rejects about a second after this time, with -14009 or -14002.
+   */
   timeoutMs?: number;
   /**
    * The maximum time to hold the lock. A `lockEnding` event warns you before it runs out. Acquiring the lock again restarts the time,
@@ -638,7 +640,8 @@ export interface SessionLockEvent extends ForSession, InChannel {
 }
 
 /**
- * This client has lost a lock, because the lock was revoked or removed, has expired, or is no longer part of the session (`SESSION_LOST`).
+ * This client has lost a lock, because the lock was revoked or removed, has expired, or is no longer part of the session (`SESSION_LOST`),
+ * or because the previous page held it and this page has not asked for it (`UNCLAIMED`).
  * The event is not emitted for a lock that `withLock` released because `grant.signal` had aborted.
  */
 export interface LockLostEvent extends SessionLockEvent, Revocation {
@@ -799,7 +802,10 @@ export interface CommitOptions {
   storage?: MetadataInput[];
 }
 
-/** Conditions for a write. With `lockName`, the write succeeds only while this client owns that lock. */
+/**
+ * Conditions for a write. With `lockName`, the write succeeds only while this client owns that lock. You may omit `lockName`,
+ * `fencingToken` and `ticket`, but a call that passes one as `undefined` or null is refused with -10014.
+ */
 export interface MetadataGuard {
   /** Write only if the channel's storage is at this revision. Omit it or pass -1 to skip the check. */
   majorRevision?: number;
@@ -935,6 +941,8 @@ export type LockLostCause =
   | "RELEASED"
   /** The service could not resume the session, or the session no longer holds the lock. */
   | "SESSION_LOST"
+  /** The tab's previous page held the lock, and this page did not ask for it in time. */
+  | "UNCLAIMED"
   /** This client logged out. */
   | "LOGOUT"
   /** Another connection took over the session, or another client on this page did so after a hot reload. */
@@ -973,11 +981,10 @@ export class LockLostError extends RtmError {
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
- * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release is sent at once, and is repeated
- * if an earlier acquire is retried.
- *
- * A `removeLock`, `revokeLock` or `commitLock` that has succeeded is never repeated, because somebody else may have the lock by then. An
- * earlier call that is retried can therefore take effect after it, and create the lock again. To rule that out, await the earlier call.
+ * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,
+ * unless a commit is pending, and is repeated if an earlier acquire is retried. `removeLock`, `revokeLock` and `commitLock` are sent once
+ * the earlier calls have been answered or queued. They are refused with -10014 if you pass `fencingToken`, `owner` or a commit's `lockName`
+ * as `undefined` or null.
  *
  * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
  * arguments, they resolve to the same reply with that form's field names, such as `channelName`.
@@ -1063,15 +1070,15 @@ export interface LockApi {
   askForLock(channelName: Name, channelType: ChannelType, lockName: Name, message: string): Promise<void>;
 
   /**
-   * Takes a lock away from its owner. If you pass `owner`, the lock is revoked only from that user. `reason` is a text of at most 200
-   * characters that the owner's app can display.
+   * Takes a lock away from its owner. With `owner` or `fencingToken`, it revokes only the grants of that user or that one grant, and
+   * rejects with -14006 if there is none. `reason` is a text of at most 200 characters that the owner's app can display.
    * @example await rtm.lock.revokeLock({ channel: "shop", lockName: "cart", owner: "bob", reason: "the shop closes" });
    * @example await rtm.lock.revokeLock("shop", "MESSAGE", "cart", "bob");
    */
-  revokeLock(lock: Loose<LockRef & { owner?: Name; reason?: string }>): Promise<LockReply & { owner: string }>;
+  revokeLock(lock: Loose<LockRef & { owner?: Name; fencingToken?: number; reason?: string }>): Promise<LockReply & { owner: string }>;
   /** Takes a lock away from its owner. This overload takes positional arguments. */
   revokeLock(
-    channelName: Name, channelType: ChannelType, lockName: Name, owner?: Name, options?: Loose<{ reason?: string }>,
+    channelName: Name, channelType: ChannelType, lockName: Name, owner?: Name, options?: Loose<{ fencingToken?: number; reason?: string }>,
   ): Promise<LockAnswer & { owner: string }>;
   /**
    * An alias for `revokeLock`.
@@ -1099,14 +1106,19 @@ export interface LockApi {
   getLockLock: LockApi["getLock"];
 
   /**
-   * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. Its waiters are refused with
-   * -14008.
+   * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. With `fencingToken`, the call
+   * rejects with -14006 unless that is the token of a current grant, or of a free lock's latest grant. Waiters are refused with -14008.
+   *
+   * Handles and `keepLock` then create the lock again. Those in shared mode stop instead if that would lift the lock's `maxHolders`, or if
+   * they state no limit and lack the right `get` to find out the lock's.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
-  removeLock(lock: Loose<LockRef & { onlyIfFree?: boolean }>): Promise<LockReply>;
+  removeLock(lock: Loose<LockRef & { onlyIfFree?: boolean; fencingToken?: number }>): Promise<LockReply>;
   /** Removes a lock. This overload takes positional arguments. */
-  removeLock(channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<{ onlyIfFree?: boolean }>): Promise<LockAnswer>;
+  removeLock(
+    channelName: Name, channelType: ChannelType, lockName: Name, options?: Loose<{ onlyIfFree?: boolean; fencingToken?: number }>,
+  ): Promise<LockAnswer>;
   /**
    * An alias for `removeLock`.
    * @example await rtm.lock.removeLockLock("shop", "MESSAGE", "cart");
@@ -1458,7 +1470,7 @@ export interface LockHandle<Value = any> {
   /**
    * Saves and then releases the lock, or leaves the queue. If the user has edited while the status is `pending`, the handle first waits to
    * see whether it gets the lock and can save. If saving keeps failing, the lock is released anyway. Resolves to whether everything was
-   * saved, within 30 seconds even while offline.
+   * saved, within 30 seconds even while offline. If the service refuses the release, it resolves to false, and `error` says why.
    */
   release(): Promise<boolean>;
   /**
@@ -1736,8 +1748,8 @@ export default class RTM {
    * Connects and logs in. Every call that needs the service does this automatically, so you only need `login` after a `logout`, or to read
    * `held` and `waiting`.
    *
-   * If the client is waiting to reconnect, it tries immediately. If a `logout` is still in progress, it waits for that to finish first. A
-   * `token` replaces the previous one.
+   * If the client is waiting to reconnect, it tries immediately, or within two seconds if several such attempts have failed. If a
+   * `logout` is still in progress, it waits for that to finish first. A `token` replaces the previous one.
    * @example const { resumed, held } = await rtm.login();
    * @example await rtm.login({ token });
    */
@@ -1763,7 +1775,8 @@ export default class RTM {
 
   /**
    * Subscribes to the events of a channel, starting with a `SNAPSHOT`. The subscription is restored after every reconnect, with a fresh
-   * snapshot.
+   * snapshot. A further call adds its options to the earlier ones; to get fewer events, unsubscribe first. If a new login token lacks a
+   * right that the subscription needs, it pauses until another token has that right.
    * @example
    * rtm.addEventListener("lock", (event) => render(event));
    * await rtm.subscribe("shop", { withLock: true });

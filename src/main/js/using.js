@@ -7,6 +7,9 @@ export const holdLock = (rtm, lock) =>
   new Promise((resolve, reject) => {
     const work = (/** @type {import("./rtm-locks.js").Grant} */ grant) =>
       new Promise((end) => resolve({ ...grant, [Symbol.asyncDispose]: () => (end(undefined), ended) }));
-    // `reject` has no effect after the grant, so losing the lock does not make the disposal throw.
-    const ended = rtm.lock.withLock(lock, work).then(ignore, reject);
+    // `reject` has no effect after the grant, so losing the lock does not make the disposal throw. A refused release does.
+    const ended = rtm.lock.withLock(lock, work).then(ignore, (error) => {
+      if (error?.operation === "RTMReleaseLockOperation") throw error;
+      reject(error);
+    });
   });

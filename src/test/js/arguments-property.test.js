@@ -25,7 +25,7 @@ const BAD_FLAGS = ["yes", 1];
 const BAD = {
   channel: [...BAD_NAMES, null], channelType: [3, "2", "stream"], lockName: BAD_NAMES, lockNames: [["0", 1.5], [null, "7"]],
   ttl: [...BAD_NUMBERS, "30"], maxHoldSeconds: [...BAD_NUMBERS, -1], note: [7, "x".repeat(201)], keep: BAD_FLAGS, onlyIfFree: BAD_FLAGS,
-  to: [1.5, NaN, {}], owner: [1.5, NaN, {}], majorRevision: [...BAD_NUMBERS, NaN], fencingToken: [...BAD_NUMBERS, NaN, 0],
+  to: [1.5, NaN, {}], owner: [1.5, NaN, {}, null, undefined], majorRevision: [...BAD_NUMBERS, NaN], fencingToken: [...BAD_NUMBERS, NaN, 0],
   data: [null, [], "5", ["5"], [{}]], storage: ["5", [{ key: "5" }]], then: ["delete"], withStorage: BAD_FLAGS,
 };
 

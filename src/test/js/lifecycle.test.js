@@ -240,16 +240,20 @@ test("reload_givesBackWhatIsNotAskedFor_afterTheTtl", inWorld(async (world) => {
   world.last.expect("releaseLock", HELD);
 }));
 
-test("reload_ofAnAppThatReadsHeld_andGoesOn_keepsItsLocks", inWorld(async (world) => {
+test("reload_ofAnAppThatOnlyReadsHeld_releasesTheLock_andReportsThat", inWorld(async (world) => {
   const { page } = await holding(world);
-  const { reply } = await resumes(world, await page.reload(), { held: [HELD] });
+  const other = { ...HELD, lockName: "m", fencingToken: 8 };
+  const { rtm, reply } = await resumes(world, await page.reload(), { held: [HELD, other] });
   const connection = world.last;
-  assert.deepEqual(reply.held, [HELD]);
-  for (let n = 1; n < 8; n++) {
-    await world.time.advance(5000);
-    await connection.beat(n, n - 1);
-    connection.expect("heartbeat");
-  }
+  const lost = [];
+  rtm.addEventListener("lockLost", ({ lockName, cause }) => lost.push([lockName, cause]));
+  assert.deepEqual(reply.held, [HELD, other]);
+  reply.held[0].lockName = "changed by the app";
+  rtm.lock.acquireLock({ ...LOCK, lockName: "m", retry: true });
+  await world.time.advance(10_000);
+  connection.expect("acquireLock", { lockName: "m" });
+  connection.expect("releaseLock", HELD);
+  assert.deepEqual(lost, [["l", "UNCLAIMED"]]);
   connection.expectNothing();
 }));
 

@@ -93,6 +93,30 @@ for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
       assert.deepEqual([outcomes, await world.look()], [["ok", "ok"], undefined]);
     });
 
+    for (const retry of [false, true]) {
+      const acquire = ({ lock }) => lock.acquireLock({ ...DOC, create: true, retry });
+
+      scenario(`acquireWithRetry${retry}_remove_leavesNoLock`, async (world) => {
+        await world.bob.lock.setLock(DOC);
+        await play(world, "acquireLock", gapMs, [() => acquire(world.alice), () => world.alice.lock.removeLock(DOC)]);
+        assert.equal(await world.look(), undefined);
+      });
+
+      scenario(`renewalWithRetry${retry}_revoke_leavesTheLockFree`, async (world) => {
+        await acquire(world.alice);
+        await play(world, "acquireLock", gapMs, [() => acquire(world.alice), () => world.alice.lock.revokeLock(DOC)]);
+        assert.equal(await world.ownerNow(), "");
+      });
+    }
+
+    scenario("commit_release_storesTheCommit", async (world) => {
+      const { lock, storage } = world.alice;
+      const grant = await lock.acquireLock({ ...DOC, create: true });
+      const commit = () => lock.commitLock({ ...grant, storage: [{ key: "result", value: "done" }] });
+      const [committed] = await play(world, "commitLock", gapMs, [commit, () => lock.releaseLock(grant)]);
+      assert.deepEqual([committed, (await storage.getChannelMetadata(DOC)).totalCount], ["ok", 1]);
+    });
+
     scenario("twoUpdates_leaveTheSecondTtl", async (world) => {
       const update = (ttl) => () => world.alice.lock.setLock({ ...DOC, ttl, ifExists: "update" });
       await play(world, "setLock", gapMs, [update(20), update(30)]);
@@ -118,19 +142,45 @@ for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
   }
 }
 
-for (const create of [false, true])
-  test(
-    `removal_thatOvertookAnAcquireWithCreate${create}_leavesTheNextOwnerAlone`,
-    inMemory(async ({ service, advance, alice, bob, ownerNow }) => {
-      await alice.lock.setLock(DOC);
-      service.refuseNext("acquireLock", RATE_LIMITED);
-      const acquired = outcomeOf(alice.lock.acquireLock({ ...DOC, create }));
-      await alice.lock.removeLock(DOC);
-      const grant = await bob.lock.acquireLock({ ...DOC, create: true });
-      await advance(5000);
-      assert.deepEqual([await acquired, grant.signal.aborted, await ownerNow()], [-14007, false, "bob"]);
-    }),
-  );
+test(
+  "removal_behindAQueuedAcquire_waitsOnlyForAPing",
+  inMemory(async ({ alice, bob, ops, look }) => {
+    await bob.lock.acquireLock({ ...DOC, create: true });
+    const acquired = outcomeOf(alice.lock.acquireLock({ ...DOC, retry: true }));
+    await alice.lock.removeLock(DOC);
+    assert.deepEqual([await acquired, await look(), ops()], [-14008, undefined, ["acquireLock", "ping", "removeLock"]]);
+  }),
+);
+
+test(
+  "callsBehindARefusedOne_leaveTogether_onceItIsAnswered",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    const update = (ttl) => rtm.lock.setLock({ ...LOCK, ttl, ifExists: "update" });
+    update(10);
+    await world.last.refuse(world.last.expect("setLock"), RATE_LIMITED);
+    [20, 30, 40].forEach(update);
+    await world.time.advance(2000);
+    const retry = world.last.expect("setLock", { ttl: 10 });
+    world.last.expectNothing();
+    await world.last.reply(retry);
+    update(50);
+    for (const ttl of [20, 30, 40, 50]) world.last.expect("setLock", { ttl });
+  }),
+);
+
+test(
+  "everyRelease_leavesAtOnce_whileAnAcquireIsThrottled",
+  inMemory(async ({ service, advance, alice, ops }) => {
+    service.refuseNext("acquireLock", RATE_LIMITED);
+    for (let click = 0; click < 3; click++) {
+      outcomeOf(alice.lock.acquireLock({ ...DOC, create: true }));
+      outcomeOf(alice.lock.releaseLock(DOC));
+      await advance(100);
+    }
+    assert.deepEqual(ops(), ["acquireLock", "releaseLock", "releaseLock", "releaseLock"]);
+  }),
+);
 
 test(
   "update_thatOvertookACallWithoutEffect_isNotRepeated",

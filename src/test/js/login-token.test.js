@@ -6,7 +6,7 @@ import { inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
 
 test("tokenGivenDuringALoginWithoutOne_isUsedByTheNextLogin", () => {
-  const token = createLoginToken({}, assert.fail, assert.fail);
+  const token = createLoginToken({}, {});
   assert.equal(token.forLogin(), undefined);
 
   token.set("given");

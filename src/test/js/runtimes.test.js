@@ -154,7 +154,7 @@ test("missingRight_isTriedOnceMore_withOneNewTokenForAll", inWorld(async (world)
   let tokens = 0;
   const rtm = await (await world.page()).loggedIn({ getToken: () => `t${++tokens}` });
   const acquired = rtm.lock.acquireLock(LOCK);
-  const refused = assert.rejects(rtm.lock.removeLock(LOCK), { errorCode: -14010 });
+  const refused = assert.rejects(rtm.lock.removeLock({ ...LOCK, lockName: "m" }), { errorCode: -14010 });
   await world.time.advance(10);
   for (const frame of world.last.received.splice(0)) await world.last.refuse(frame, -14010);
   await world.last.reply(world.last.expect("renewToken", { token: "t2" }));

@@ -75,7 +75,7 @@ export function createKeepLock(session) {
     });
     const end = (/** @type {RtmError | undefined} */ reason = undefined) => {
       if (!kept.delete(entry)) return;
-      keeper.end(true);
+      keeper.end(true).then((refusal) => refusal && tell(null, refusal));
       queueMicrotask(() => showLoss(reason));
     };
     const entry = { key, page: watchPage(), end };

@@ -62,7 +62,10 @@ export function createKeeper(session, options, listener) {
 
     cancelTakeOver: () => claims.takeOver(claim, undefined),
 
-    /** Resolves when the lock is released. @param {boolean} staysReserved whether a lock with `keepSeconds` stays reserved for the user */
+    /**
+     * Resolves when the lock is released, or to the service's refusal of that.
+     * @param {boolean} staysReserved whether a lock with `keepSeconds` stays reserved for the user
+     */
     end(staysReserved) {
       connection.refusalListeners.delete(onLoginRefused);
       claims.withdraw(claim, staysReserved);

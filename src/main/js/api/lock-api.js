@@ -163,26 +163,28 @@ export function createLockApi(session) {
       turn.resolve();
     };
     if (mayWrite) signal.addEventListener("abort", endTurn);
+    let result;
+    let releaseRefusal;
     try {
       const mayWriteBesideHandle = mayWrite && claim.isBorrowing;
       const turnBegins = mayWriteBesideHandle && writers.turnOfTask(grant, turn.promise);
       if (turnBegins) await turnBegins;
       signal.throwIfAborted();
-      const result = await runAs(claim, () => work(grant));
+      result = await runAs(claim, () => work(grant));
       // If `work` has started a hand-over to another user, wait for the reply. Only then is it
       // known whether the grant has ended.
       await requests.matching("releaseLock", grant)[0]?.promise.catch(ignore);
       // Read `aborted` before `reason`: the getter of `aborted` ends the grant if it has expired,
       // which sets `reason`.
-      if (!signal.aborted) return result;
-      const ending = signal.reason?.detail ?? { cause: "UNCERTAIN" };
-      if (ending.cause !== "RELEASED") throw new LockLostError(ending, { result });
-      return result;
+      const ending = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
+      if (ending && ending.cause !== "RELEASED") throw new LockLostError(ending, { result });
     } finally {
       endTurn();
       claims.withdraw(claim);
-      await claims.released(refs);
+      releaseRefusal = await claims.released(refs);
     }
+    if (releaseRefusal) throw releaseRefusal;
+    return result;
   }
 
   /**

@@ -3,6 +3,7 @@
 import { readWatch } from "../base/arguments.js";
 import { createStore, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";
+import { deepCopy } from "../base/values.js";
 import { FREE } from "../channels/channel-view.js";
 /** @import { LockApi, OwnerState, RtmError } from "../rtm-locks.js" */
 
@@ -26,6 +27,26 @@ function copyOwners(locks) {
   Object.setPrototypeOf(ownerByLock, Object.prototype);
   Object.setPrototypeOf(usersByLock, Object.prototype);
   return [ownerByLock, usersByLock];
+}
+
+/**
+ * Wraps `read`, so that its results share no array or object with those of other readers. A copy lasts until its original changes, because
+ * stores compare by identity.
+ * @param {() => OwnerState} read
+ * @returns {() => OwnerState}
+ */
+function withOwnCopies(read) {
+  /** @type {WeakMap<object, unknown>} */
+  const copies = new WeakMap();
+  /** @template {object | undefined} T @param {T} original */
+  const copyOf = (original) => {
+    if (original && !copies.has(original)) copies.set(original, deepCopy(original));
+    return /** @type {T} */ (original && copies.get(original));
+  };
+  return () => {
+    const state = read();
+    return { ...state, users: copyOf(state.users), profile: copyOf(state.profile), profiles: copyOf(state.profiles) };
+  };
 }
 
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
@@ -64,14 +85,15 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
           waiters: withQueue ? waiters : 0,
         };
       };
-      const store = createStore(read);
+      const store = createStore(withOwnCopies(read));
       return {
         get state() {
           grants.check();
           return store.get();
         },
         subscribe(listener) {
-          const ends = [store.subscribe(listener), watch(lock, { lockName, withQueue, onChange: store.notify })];
+          const own = createStore(withOwnCopies(read));
+          const ends = [own.subscribe(listener), watch(lock, { lockName, withQueue, onChange: own.notify })];
           return () => ends.forEach((end) => end());
         },
       };

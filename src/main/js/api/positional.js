@@ -44,8 +44,11 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   const fields = hasOptions ? { ...Object(options) } : {};
   // Other SDKs use an empty `lockName` as the default of this option, where it means no lock.
   if (fields.lockName === "") delete fields.lockName;
-  // If the positional `owner` is missing, keep the one in the options. Otherwise the call would revoke anybody's grant.
-  keys.forEach((key, i) => (fields[key] = key === "owner" ? (args[i] ?? fields.owner) : args[i]));
+  for (const [i, key] of keys.entries()) {
+    // If the positional `owner` is omitted, keep the one in the options. Otherwise the call would revoke anybody's grant.
+    const isOmittedOwner = key === "owner" && (args[i] === undefined || args[i] === null);
+    if (!isOmittedOwner) fields[key] = args[i];
+  }
   try {
     if (!hasOptions) readStray(method, options, fields);
     readStray(method, extra, fields);

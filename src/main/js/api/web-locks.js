@@ -18,7 +18,7 @@ import {
   domError,
   requireFunction,
 } from "../base/errors.js";
-import { keyOf } from "../base/lock-ref.js";
+import { keyOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { STEAL, WEB_LOCK } from "../locks/claim-policies.js";
 import { isActive, isQueued } from "../locks/claim.js";
@@ -108,22 +108,25 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
   /** @param {ClaimOptions} lock @param {Work} work @param {AbortController} stealing */
   async function removeAndRun(lock, work, stealing) {
     const options = { ...lock, retry: false, signal: stealing.signal };
+    const ref = { ...lockRefOf(lock), fencingToken: undefined };
+    let hasBegun = false;
     for (;;) {
       // A grant that overtakes the removal makes it needless, and a refusal that overtakes it
       // starts the next round.
-      const removal = start("removeLock", lock, { mayBeOvertaken: true });
+      const removal = start("removeLock", ref, { mayBeOvertaken: true });
       removal.promise.catch((error) => {
         if (codeOf(error) !== NO_SUCH_LOCK) abort(stealing, error);
       });
       /** @type {Work} */
       const runStolen = (grant) => {
+        hasBegun = true;
         requests.abandon(removal, "granted");
         return work(grant);
       };
       try {
         return await runTask(options, runStolen, { policy: STEAL });
       } catch (error) {
-        if (![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
+        if (hasBegun || ![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
         await removal.promise.catch(ignore);
       }
     }

@@ -6,9 +6,9 @@
  */
 import { TIMER_MS_MAX } from "./clock.js";
 import { BUSY, RtmError, refusal } from "./errors.js";
-import { guarded } from "./events.js";
+import { guardedListener } from "./events.js";
 import { lockRefOf, locksIn } from "./lock-ref.js";
-import { CHECKS, Refusal, isObject, mismatch, operationOf } from "./request-rules.js";
+import { CHECKS, Refusal, isObject, malformed, mismatch, operationOf } from "./request-rules.js";
 import { GUARDS, reviewOptions, reviewStray } from "./unknown-options.js";
 import { asJson, asName, asRef, withoutUnset } from "./values.js";
 import { warnOnce } from "./warnings.js";
@@ -18,6 +18,21 @@ import { warnOnce } from "./warnings.js";
 /** @typedef {Record<string, Json>} Options */
 
 const CLIENT_TIMES = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
+
+const OF_WRITE = ["lockName", "fencingToken", "ticket"];
+/**
+ * The options without which a call would do more than the app has meant, such as remove every key. They may be omitted, but not be unset,
+ * as in `lockName: grant?.lockName`.
+ * @type {Record<string, string[] | undefined>}
+ */
+const NEVER_UNSET = {
+  setChannelMetadata: OF_WRITE,
+  updateChannelMetadata: OF_WRITE,
+  removeChannelMetadata: [...OF_WRITE, "data"],
+  commitLock: ["lockName", "fencingToken"],
+  revokeLock: ["owner", "fencingToken"],
+  removeLock: ["fencingToken"],
+};
 
 /** @template T @param {string} op @param {() => T} read */
 function asCall(op, read) {
@@ -49,6 +64,8 @@ function orRefusal(read) {
 function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {
   const options = withoutUnset(given);
   reviewOptions(call, given, taken);
+  const unset = NEVER_UNSET[call]?.find((name) => Object.keys(given ?? {}).includes(name) && !(name in options));
+  if (unset) throw malformed(`'${unset}' is ${given[unset]}: pass a value, or leave the option out`);
   const copyItem = (/** @type {Json} */ item) =>
     isObject(item) ? copyOf("item", item.toJSON?.() ?? item, ["key", "value", "revision"]) : item;
   for (const [name, value] of Object.entries(options)) {
@@ -121,18 +138,10 @@ export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op
 
 /** Validates the options of a storage write or removal. @param {string} op @param {Json} given @returns {Json} */
 export const readWrite = (op, given) => asCall(op, () => {
-  const options = { ...given };
-  const fields = copyOf(op, options);
+  const fields = copyOf(op, { ...given });
   // In a call such as `setChannelMetadata({ ...grant, data })`, `ticket` is the grant's method and not a ticket, so drop it.
   if (typeof fields.ticket === "function" && "lockName" in fields) delete fields.ticket;
-  // Restore a null `data` or `ticket`, so that the check refuses it as the service would. Without `data`, a removal would delete all keys,
-  // and without `ticket`, no lock would protect the write.
-  if (options.data === null) fields.data = null;
-  if (options.ticket === null && options.lockName === undefined) fields.ticket = null;
-  const write = checked(op, fields);
-  if ("data" in options && !write.data) warnOnce(`'data' is undefined, so ${op} removes every key`);
-  if ("ticket" in options && !write.ticket && !write.lockName) warnOnce(`'ticket' is not set, so no lock guards ${op}`);
-  return write;
+  return checked(op, fields);
 });
 
 /**
@@ -153,8 +162,8 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
     ...checked("acquireLock", { ...fields, ...naming(names) }),
     ...(fields.lockNames && { lockNames: names }),
     signal,
-    onWaiting: onWaiting ? guarded(onWaiting) : undefined,
-    onWanted: onWanted ? guarded(onWanted) : undefined,
+    onWaiting: onWaiting ? guardedListener(onWaiting) : undefined,
+    onWanted: onWanted ? guardedListener(onWanted) : undefined,
   };
 });
 

@@ -13,7 +13,9 @@ export const BUSY = -14007;
 export const NO_SUCH_LOCK = -14008;
 export const UNAVAILABLE = -14009;
 export const FORBIDDEN = -14010;
-export const STORAGE_FORBIDDEN = -12020;
+const STORAGE_FORBIDDEN = -12020;
+export const LACKS_RIGHT = [FORBIDDEN, STORAGE_FORBIDDEN];
+export const STORAGE_TOO_LARGE = -12012;
 /** After these errors, the request may or may not have taken effect. */
 export const OUTCOME_UNKNOWN = [-14002, -12018];
 

@@ -2,6 +2,7 @@
 /** Utilities for calling the app's code safely: event listeners, and stores with subscribers. */
 import { inItsZone } from "./clock.js";
 import { requireFunction } from "./errors.js";
+import { deepCopy } from "./values.js";
 
 /** @typedef {(type: string, event: unknown) => void} Emit */
 
@@ -33,6 +34,9 @@ export function safely(run) {
  */
 export const guarded = (callback) => inItsZone((/** @type {A} */ ...args) => void safely(() => callback(...args)));
 
+/** Like `guarded`, for a listener, which gets its own copy of each event. @template E @param {(event: E) => unknown} listener */
+export const guardedListener = (listener) => guarded((/** @type {E} */ event) => listener(deepCopy(event)));
+
 /**
  * Visits listeners as the DOM does: one that is added meanwhile gets only later events, and one that is removed meanwhile is skipped.
  * @template T @param {Set<T> | Map<T, unknown> | undefined} listeners @param {(listener: T) => void} visit
@@ -51,7 +55,7 @@ export const createEvents = () => {
       requireFunction(listener);
       if (!listeners.has(type) && !TYPES.includes(type)) console.warn(`rtm-locks: unknown event "${type}"; expected one of ${TYPES}`);
       if (!listeners.has(type)) listeners.set(type, new Map());
-      listeners.get(type)?.set(listener, guarded(listener));
+      listeners.get(type)?.set(listener, guardedListener(listener));
     },
     remove: (/** @type {string} */ type, /** @type {unknown} */ listener) => void listeners.get(type)?.delete(listener),
   };

@@ -83,6 +83,9 @@ export type StatedWait = NonNullable<LoginReply["waiting"]>[number];
 
 export interface WireLoginReply extends LoginReply {
   resumeToken: string;
+  /** Nodes of the previous release state neither of these. */
+  frameBytesMax?: number;
+  guardsRemovals?: true;
 }
 
 /** The fields of a request that the SDK itself reads. Others are passed through. */

@@ -56,7 +56,7 @@ export const withoutNulls = (fields, kept = []) =>
 
 /** The length of a text in UTF-8 bytes. It does not use `TextEncoder`, which jsdom lacks. */
 export const utf8Length = (/** @type {string} */ text) =>
-  [...text].reduce((bytes, char) => bytes + (char < "\x80" ? 1 : char < "\u0800" ? 2 : char.length === 1 ? 3 : 4), 0);
+  (text.match(/[^ -~]/gu) ?? []).reduce((bytes, char) => bytes + (char < "\x80" ? 0 : char < "\u0800" ? 1 : 2), text.length);
 
 /** The user in whose name operators act. No client can have this name. */
 export const OPERATOR = "_admin";

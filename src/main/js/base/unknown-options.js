@@ -47,8 +47,8 @@ export const GUARDS = {
   removeChannelMetadata: [...OF_WRITE, "data"],
   commitLock: ["fencingToken", "majorRevision", "storage"],
   releaseLock: ["fencingToken"],
-  revokeLock: ["channelType", "owner"],
-  removeLock: ["channelType", "onlyIfFree"],
+  revokeLock: ["channelType", "fencingToken", "owner"],
+  removeLock: ["channelType", "fencingToken", "onlyIfFree"],
   item: ["revision"],
   takeOver: ["noticeSeconds", "own"],
 };

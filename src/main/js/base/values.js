@@ -16,6 +16,15 @@ export const asJson = (value) => {
   return tryTo(() => JSON.parse(JSON.stringify(value, replaceBigint) ?? "null")) ?? undefined;
 };
 
+/** Copies the arrays and objects of a frame, so that the app may change them. @template T @param {T} value @returns {T} */
+export function deepCopy(value) {
+  if (!value || typeof value !== "object") return value;
+  if (Array.isArray(value)) return /** @type {T} */ (value.map(deepCopy));
+  const copy = /** @type {Json} */ ({ ...value });
+  for (const key of Object.keys(copy)) copy[key] = deepCopy(copy[key]);
+  return copy;
+}
+
 /** Converts an integer to a string, and returns any other value unchanged. @type {(value: unknown) => Json} */
 export const digitsOf = (value) => (typeof value === "number" && /^-?\d+$/.test(`${value}`) ? `${value}` : value);
 

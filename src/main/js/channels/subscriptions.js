@@ -9,11 +9,14 @@
  * | nobody, since the app has unsubscribed | `unsubscribe` |
  * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to no events |
  *
+ * Each `subscribe` of the app adds its options to the earlier ones. If a login token lacks a right that they need, they are set aside, and
+ * tried again with each new token.
+ *
  * An unsubscribe ends the session's waits in the channel and starts the ttl of its locks, so the SDK never unsubscribes on its own while
  * the client has or wants a lock there.
  */
 import { startTimer } from "../base/clock.js";
-import { causeOf } from "../base/errors.js";
+import { LACKS_RIGHT, causeOf } from "../base/errors.js";
 import { forEachListener } from "../base/events.js";
 import { channelKeyOf, channelRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
@@ -32,6 +35,8 @@ import { createChannelView } from "./channel-view.js";
  * @typedef {object} Channel
  * @property {ChannelRef} ref
  * @property {SubscribeOptions} [own] the options of the app's own subscription
+ * @property {SubscribeOptions} [forbidden] the app's options that are set aside
+ * @property {number} [refusedAt] the number of the latest token that lacked a right
  * @property {Map<string | undefined, Set<Watcher>>} watchers by lock
  * @property {number} queueWatchers
  * @property {ChannelView} view
@@ -49,6 +54,18 @@ const NOTHING = { withLock: false };
 /** @param {Channel} channel @param {SubscribeOptions} [own] @returns {SubscribeOptions | undefined} */
 const optionsOf = ({ watchers, queueWatchers }, own) =>
   watchers.size ? { ...own, withLock: true, ...(queueWatchers > 0 && { withQueue: true }) } : own;
+
+/** The options that bring the events of both. @param {SubscribeOptions} [earlier] @param {SubscribeOptions} [later] */
+function merged(earlier, later) {
+  if (!earlier || !later) return earlier ?? later;
+  return {
+    ...earlier,
+    ...later,
+    withLock: (earlier.withLock ?? true) || (later.withLock ?? true),
+    withStorage: earlier.withStorage || later.withStorage,
+    withQueue: earlier.withQueue || later.withQueue,
+  };
+}
 
 /** @param {SubscribeOptions} options */
 const textOf = ({ withLock = true, withStorage = false, withQueue = false }) => `${[withLock, withStorage, withQueue]}`;
@@ -72,6 +89,18 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
    * @type {Set<Channel>}
    */
   const muted = new Set();
+  /** Counts logins and renewals, each of which may bring other rights. */
+  let tokenNumber = 0;
+
+  /** Whether a right was missing, and the client has had another token since. @param {Channel} channel */
+  const mayHaveRightAgain = ({ refusedAt = Infinity }) => refusedAt < tokenNumber;
+
+  /** @param {Channel} channel */
+  const setOwnAside = (channel) => {
+    channel.forbidden = merged(channel.forbidden, channel.own);
+    channel.own = undefined;
+    channel.refusedAt = tokenNumber;
+  };
 
   /** @param {Channel} channel @param {string} [lockName] */
   const tell = ({ watchers }, lockName) => {
@@ -95,17 +124,17 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
   };
 
   /** @param {Channel} channel @param {string} op @param {object} fields @param {() => void} onReply @returns {Promise<Reply>} */
-  const send = async (channel, op, fields, onReply) => {
+  const send = async (channel, op, fields, onReply, mayLackRight = false) => {
     channel.inFlight++;
     try {
-      return await start(op, { ...channel.ref, ...fields }, { onReply: (reply) => (onReply(), reply) }).promise;
+      return await start(op, { ...channel.ref, ...fields }, { onReply: (reply) => (onReply(), reply), mayLackRight }).promise;
     } finally {
       channel.inFlight--;
     }
   };
 
   /** @param {Channel} channel @param {SubscribeOptions} options @param {() => void} [onLatest] runs unless an unsubscribe has followed */
-  const subscribe = (channel, options, onLatest) => {
+  const subscribe = (channel, options, onLatest, mayLackRight = false) => {
     const { unsubscribes } = channel;
     return send(channel, "subscribe", { compact: true, ...options }, () => {
       channel.sent = textOf(options);
@@ -114,7 +143,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       if (channel.unsubscribes > unsubscribes) return;
       grants.onSubscribed(channel.ref);
       onLatest?.();
-    });
+    }, mayLackRight);
   };
 
   /** @param {Channel} channel @param {boolean} hasLocks @param {object} [fields] */
@@ -137,9 +166,16 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     sync(channel);
   };
 
-  /** @param {Channel} channel @param {RtmError} error */
-  const onFailure = (channel, error) => {
-    if (isEnded() || !(channel.watchers.size || channel.own || channel.sent)) return sync(channel);
+  /** @param {Channel} channel @param {RtmError} error @param {boolean} wasRestoring whether the request included `forbidden` */
+  const onFailure = (channel, error, wasRestoring) => {
+    const lacksRight = LACKS_RIGHT.includes(error.errorCode);
+    if (lacksRight) channel.refusedAt = tokenNumber;
+    // The other users of the channel may need fewer rights.
+    if (lacksRight && (wasRestoring || channel.own)) {
+      if (!wasRestoring) setOwnAside(channel);
+      return sync(channel);
+    }
+    if (isEnded() || !(channel.watchers.size || channel.own || channel.forbidden || channel.sent)) return sync(channel);
     channel.error = error;
     if (error.retryable) channel.retry = startTimer(retry, backoffMs(), channel);
     else if (!channel.watchers.size) console.error(error);
@@ -148,32 +184,46 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
   /** Brings the subscription at the service into line with what is wanted, one request at a time. @param {Channel} channel */
   function sync(channel) {
-    const { ref, own, watchers, view, sent, error } = channel;
+    const { ref, forbidden, watchers, view, sent, error } = channel;
     if (!watchers.size) {
       view.clear();
       channel.expectsSnapshot = false;
     }
     if (channel.inFlight || channel.retry) return;
+    const isRetry = mayHaveRightAgain(channel);
+    const isRestoring = isRetry && !!forbidden;
+    const own = isRestoring ? merged(forbidden, channel.own) : channel.own;
     const wanted = optionsOf(channel, own);
     muted.delete(channel);
-    if (!wanted && !(sent && isLoggedIn())) return void (channels.get(channelKeyOf(ref)) === channel && channels.delete(channelKeyOf(ref)));
+    if (!wanted && !(sent && isLoggedIn())) {
+      if (!forbidden && channels.get(channelKeyOf(ref)) === channel) channels.delete(channelKeyOf(ref));
+      return;
+    }
     // Only a watcher (`owner` or `watchOwners`) makes the client connect. If just the app's own `subscribe` uses the channel, wait for the
     // next login.
     if (isEnded() || !(watchers.size || isLoggedIn())) return;
-    const finish = (/** @type {Promise<Reply>} */ request) => void request.then(() => sync(channel), (e) => onFailure(channel, e));
+    const finish = (/** @type {Promise<Reply>} */ request) =>
+      void request.then(() => sync(channel), (failure) => onFailure(channel, failure, isRestoring));
     if (!wanted && !hasLocksIn(ref)) return finish(unsubscribe(channel, false));
     if (!wanted) muted.add(channel);
     const options = wanted ?? NOTHING;
     const needsSnapshot = watchers.size > 0 && !view.locks() && !channel.expectsSnapshot;
-    if ((error && !error.retryable) || (textOf(options) === sent && !needsSnapshot)) return;
-    finish(subscribe(channel, options));
+    if (error && !error.retryable) return;
+    const onAllowed = () => {
+      if (isRetry) channel.refusedAt = undefined;
+      if (isRestoring) Object.assign(channel, { own: merged(channel.forbidden, channel.own), forbidden: undefined });
+    };
+    if (textOf(options) === sent && !needsSnapshot) return onAllowed();
+    // A retry must not ask for yet another token, or renewals would never end.
+    finish(subscribe(channel, options, onAllowed, isRetry));
   }
 
   return {
     /** @param {ChannelRef & SubscribeOptions} options */
     subscribe(options) {
       const channel = open(options);
-      const reply = subscribe(channel, optionsOf(channel, options) ?? options, () => (channel.own = options));
+      const all = optionsOf(channel, merged(channel.own, options)) ?? options;
+      const reply = subscribe(channel, all, () => (channel.own = merged(channel.own, options)));
       reply.catch(ignore).then(() => sync(channel));
       return reply.then();
     },
@@ -182,7 +232,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     unsubscribe(options) {
       const channel = open(options);
       const rest = optionsOf(channel);
-      channel.own = undefined;
+      channel.own = channel.forbidden = undefined;
       if (rest) channel.unsubscribes++;
       const reply = rest ? subscribe(channel, rest) : unsubscribe(channel, true, options);
       reply.catch(ignore).then(() => sync(channel));
@@ -247,8 +297,8 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       const channel = channels.get(channelKeyOf(ref));
       if (!channel) return;
       channel.sent = undefined;
-      if (channel.watchers.size) channel.own = undefined;
-      if (!channel.own) sync(channel);
+      setOwnAside(channel);
+      sync(channel);
     },
 
     /**
@@ -258,18 +308,22 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     tidy: () => [...muted].forEach(sync),
 
     onLogin() {
+      tokenNumber++;
       for (const channel of channels.values()) {
         channel.sent = undefined;
         retry(channel);
       }
     },
 
-    onNewToken: () => channels.forEach((channel) => channel.error && retry(channel)),
+    onNewToken() {
+      tokenNumber++;
+      for (const channel of channels.values()) if (channel.error || channel.forbidden) retry(channel);
+    },
 
     /** The session is over, and with it the app's own subscriptions. Watchers continue after the next login. */
     onSessionEnd() {
       for (const channel of channels.values()) {
-        channel.own = channel.sent = undefined;
+        channel.own = channel.forbidden = channel.sent = undefined;
         channel.view.clear();
         if (!channel.watchers.size || isEnded()) retry(channel);
         tell(channel);

@@ -137,7 +137,9 @@ function createSharedClaim(port, first, onOver) {
       if (!members.delete(member)) return;
       if (!members.size) {
         end();
-        return keeper.end(staysReserved);
+        const refusal = await keeper.end(staysReserved);
+        if (refusal) member.onRefusal(refusal);
+        return refusal;
       }
       if (![...members].some((other) => other.isTakingOver())) keeper.cancelTakeOver();
       update();

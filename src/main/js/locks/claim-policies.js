@@ -57,6 +57,26 @@ const canRecreate = (claim, error) =>
   error.errorCode === NO_SUCH_LOCK && waits(claim) && claim.request.options.create;
 
 /**
+ * Whether the claim's acquire would create its lock with room for more holders than it has had.
+ * @param {Claim} claim
+ */
+function wouldLiftLimit({ maxHolders, request }) {
+  const ownLimit = request.options.maxHolders || Infinity;
+  return ownLimit > (maxHolders || Infinity);
+}
+
+/**
+ * Whether the removal of its lock ends a standing claim. If the claim could not find out whether
+ * the lock had a limit, it assumes so.
+ * @param {Claim} claim
+ */
+function endsAtRemoval(claim) {
+  const { create, maxHolders } = claim.request.options;
+  const mayHaveHadLimit = isShared(claim) && claim.maxHolders === undefined;
+  return !!create && (wouldLiftLimit(claim) || (mayHaveHadLimit && !maxHolders));
+}
+
+/**
  * A take-over has to wait for its notice period, so it sets `retry` even if the claim would not
  * wait otherwise.
  * @param {Claim} claim
@@ -119,15 +139,20 @@ export const STANDING = {
   isStanding: true,
   // If the session already has the grant, asking again must not restart its time limits. They
   // restart only if the app changes them.
-  fieldsOf: (claim) => ({ renew: false, ...takeOverFieldsOf(claim) }),
+  fieldsOf: (claim) => ({
+    renew: false,
+    ...takeOverFieldsOf(claim),
+    ...(wouldLiftLimit(claim) && { create: false }),
+  }),
   isFinalGrant: (grant, options) => grant.renewable === false || !!options.keepSeconds,
   afterLoss(claim, cause) {
     const isTimeUp = cause === "DEADLINE" || (cause === "MAX_HOLD" && claim.state.isFinal);
     if (isTimeUp || !waits(claim)) return "END";
+    if (cause === "REMOVED" && endsAtRemoval(claim)) return "END";
     return MAY_STILL_OWN.includes(cause) ? "RETRY" : "PAUSE";
   },
   afterRefusal(claim, error) {
-    if (canRecreate(claim, error)) return "RETRY";
+    if (canRecreate(claim, error)) return endsAtRemoval(claim) ? "END" : "RETRY";
     const isRetryable = error.retryable && !FINAL_CAUSES.includes(causeOf(error));
     const isTemporary = isRetryable || isAlreadyWaiting(error);
     return isTemporary && waits(claim) ? "PAUSE" : "END";

@@ -188,6 +188,7 @@ export function createClaims(parts) {
 
     releaseUnclaimed: input(machine.onUnclaimedGrant),
     onGone: input(machine.onGone),
+    onAuthorized: input(machine.onAuthorized),
     onNewSession: input(machine.onNewSession),
 
     /** @param {Ref & { requestId: number }} event */

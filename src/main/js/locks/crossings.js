@@ -8,8 +8,8 @@
  * got is released.
  *
  * lock-order.js repeats a release that has overtaken a refused acquire. That does not help if the
- * release names the token of an older grant, or is answered before the acquire is refused, and a
- * commit is never repeated. The retried acquire then counts as crossing too.
+ * release names the token of an older grant, or is answered before the acquire is refused. The
+ * retried acquire then counts as crossing too.
  * @format
  */
 import { keyOf } from "../base/lock-ref.js";

@@ -9,8 +9,7 @@
  * | UNCLAIMED | the app acquires a lock that the session already holds | claimed |
  * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: keeps its place; a take-over only if this page asks for one |
  * | UNCLAIMED | the app asks for a lock of a wait in another mode, in another list or without `retry` | given back: out of the queue |
- * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app is responsible for all of them |
- * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
+ * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | released with `lockLost`, or out of the queue |
  *
  * The time limit keeps a lock from being carried along unnoticed when the user follows a link to another page of the site. A later login
  * may list locks that the client does not know, for example because their shard was down at the first login. The app has `VISIT_CLAIM_MS`
@@ -19,7 +18,7 @@
 import { startTimer } from "../base/clock.js";
 import { isNotWaiting } from "../base/errors.js";
 import { channelKeyIn, channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesIn } from "../base/lock-ref.js";
-/** @import { AcquireReply, Fields, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
+/** @import { AcquireReply, Fields, GrantRef, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
 /** @import { ChannelRef, LoginReply, TakeOver } from "../rtm-locks.js" */
 
 /**
@@ -40,8 +39,9 @@ const isWait = (entry) => !!entry && "requestId" in entry;
  * @param {object} options
  * @param {import("../transport/requests.js").Requests} options.requests
  * @param {(lock: StatedGrant, keep: boolean) => void} options.releaseUnclaimed releases the lock, unless the app has it or gets it
+ * @param {(lock: GrantRef) => void} options.onUnclaimed called after that, if the time to ask for the lock is over
  */
-export function createInheritedLocks({ requests, releaseUnclaimed }) {
+export function createInheritedLocks({ requests, releaseUnclaimed, onUnclaimed }) {
   /**
    * The locks that the tab's previous page held or waited for, and that this page has not asked for yet. The values are the entries of
    * `held` and `waiting` in the login reply.
@@ -84,14 +84,14 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
   };
 
   /**
+   * Releases or cancels whatever the app has not asked for within `claimMs`.
    * @param {StatedGrant[]} held
    * @param {StatedWait[]} waiting
    * @param {number} claimMs
-   * @returns the timer that releases or cancels whatever the app has not asked for within `claimMs`
    */
   const add = (held, waiting, claimMs) => {
     const entries = [...held, ...waiting];
-    if (!entries.length) return undefined;
+    if (!entries.length) return;
     for (const wait of waiting) waits.set(wait.requestId, [...(waits.get(wait.requestId) ?? []), keyOf(wait)]);
     for (const entry of entries) unclaimed.set(keyOf(entry), entry);
     const timer = startTimer(() => {
@@ -100,10 +100,10 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
         const entry = unclaimed.get(key);
         unclaimed.delete(key);
         if (entry) giveUp(entry);
+        if (entry && !isWait(entry)) onUnclaimed(lockRefOf(entry));
       }
     }, claimMs);
     timers.add(timer);
-    return timer;
   };
 
   /**
@@ -146,10 +146,7 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     inherit(reply, isReload) {
       const { held = [], waiting = [] } = reply;
       clear();
-      const timer = add(held, waiting.filter(({ requestId }) => !requests.get(requestId)), isReload ? RELOAD_CLAIM_MS : VISIT_CLAIM_MS);
-      if (!isReload) return;
-      for (const [name, list] of Object.entries({ held, waiting }))
-        Object.defineProperty(reply, name, { get: () => (clearTimeout(timer), list), enumerable: true });
+      add(held, waiting.filter(({ requestId }) => !requests.get(requestId)), isReload ? RELOAD_CLAIM_MS : VISIT_CLAIM_MS);
     },
 
     /**

@@ -21,6 +21,7 @@
  * | HOLDING | the grant of any other claim, or of one without `retry`, ends   | DONE              |
  * | PAUSED  | the pause is over                                               | QUEUED            |
  * | any     | the latest grant of `keepLock` or a handle reaches its deadline | DONE              |
+ * | any     | their lock is removed, and they would lift its `maxHolders`     | DONE              |
  * | any     | withdrawn; its wait is cancelled                                | DONE              |
  *
  * A claim's policy chooses among these rows (claim-policies.js). The app can change the options of
@@ -442,6 +443,11 @@ export function createLockMachine() {
       fail(claim, error);
     },
 
+    /** @param {Claim} claim @param {number} maxHolders the limit of its lock, or 0 */
+    onLimit(claim, maxHolders) {
+      claim.maxHolders = maxHolders;
+    },
+
     /** The service has found the claim's waiting acquire in a deadlock. @param {Claim} claim */
     onDeadlock(claim) {
       if (isAsking(claim)) claim.state.wait ??= "DEADLOCKED";
@@ -526,12 +532,22 @@ export function createLockMachine() {
      * The service has refused a release, so the session still has this grant.
      * @param {LockRef} ref
      * @param {number} token
+     * @param {RtmError} error
      */
-    onReleaseRefused(ref, token) {
+    onReleaseRefused(ref, token, error) {
       const lock = table.open(ref);
       if (lock.token) return;
       lock.token = token;
       lock.isLeftToApp = true;
+      lock.releaseRefusal = error;
+    },
+
+    /** The client has another token or another node, so a refused release may succeed now. */
+    onAuthorized() {
+      for (const lock of table.all().filter(({ releaseRefusal }) => releaseRefusal)) {
+        resetGrantUse(lock);
+        table.markChanged([lock]);
+      }
     },
 
     /**

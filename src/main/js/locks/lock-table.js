@@ -7,7 +7,7 @@
 import { channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
 import { countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
 /** @import { Ref, StatedGrant } from "../base/internal.js" */
-/** @import { ChannelRef, Grant, LockRef } from "../rtm-locks.js" */
+/** @import { ChannelRef, Grant, LockRef, RtmError } from "../rtm-locks.js" */
 /** @import { Claim } from "./claim.js" */
 
 /**
@@ -24,6 +24,7 @@ import { countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
  * @property {boolean} [staysReserved] the lock stays reserved for the user after its release
  * @property {boolean} [isUsed] a claim that held the current grant has ended
  * @property {boolean} [isLeftToApp] no claim has the grant, and it is up to the app to release it
+ * @property {RtmError} [releaseRefusal] why the service has refused to release the grant
  */
 
 /**
@@ -47,6 +48,7 @@ export const clearGrant = (lock) => setGrant(lock, {});
 export function resetGrantUse(lock) {
   lock.isUsed = false;
   lock.isLeftToApp = false;
+  lock.releaseRefusal = undefined;
   lock.staysReserved = false;
 }
 
@@ -146,6 +148,9 @@ export function createLockTable() {
 
       /** @param {Ref} ref */
       tokenOf: (ref) => find(ref)?.token,
+
+      /** @param {Ref} ref */
+      releaseRefusalOf: (ref) => find(ref)?.releaseRefusal,
 
       /** @param {Ref} ref */
       inFlightOf: (ref) => [...(find(ref)?.inFlight ?? [])],

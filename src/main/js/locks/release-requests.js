@@ -9,7 +9,7 @@ import { lockRefOf, locksIn } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { createCrossings } from "./crossings.js";
 /** @import { Ref } from "../base/internal.js" */
-/** @import { CommitOptions, LockRef, ReleaseOptions, Reply } from "../rtm-locks.js" */
+/** @import { CommitOptions, LockRef, ReleaseOptions, Reply, RtmError } from "../rtm-locks.js" */
 /** @import { Request } from "../transport/requests.js" */
 
 /**
@@ -80,7 +80,8 @@ export function createReleaseRequests({ requests, start, grants, inherited }, ma
         return reply;
       } catch (error) {
         const hasEndedTooEarly = endsAtOnce && codeOf(error) === FORBIDDEN;
-        if (hasEndedTooEarly && token) machine.onReleaseRefused(lock, token);
+        if (hasEndedTooEarly && token)
+          machine.onReleaseRefused(lock, token, /** @type {RtmError} */ (error));
         throw error;
       }
     });
@@ -154,11 +155,13 @@ export function createReleaseRequests({ requests, start, grants, inherited }, ma
      * Resolves when the requests in flight for these locks have finished, and so has any release
      * that was waiting for them.
      * @param {LockRef[]} locks
+     * @returns {Promise<RtmError | undefined>} the refusal of a release, if the lock is still held
      */
     async released(locks) {
       const outcomes = () => Promise.all(locks.flatMap(machine.inFlightOf));
       const isReleaseWaiting = locks.some(machine.owesRelease);
       await (isReleaseWaiting ? outcomes().then(outcomes) : outcomes());
+      return locks.map(machine.releaseRefusalOf).find(Boolean);
     },
   };
 }

@@ -6,11 +6,19 @@
  * out if it gets two at once. That call may hang, for example since an outage, so the others wait for it only for half of
  * `connectTimeoutMs`. That leaves a login the other half.
  */
+import { backoffMs } from "../base/backoff.js";
 import { now, since, startTimer } from "../base/clock.js";
 import { NOT_LOGGED_IN, UNDECIDED, codeOf } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
-/** @import { Settings } from "../base/internal.js" */
+/** @import { Settings, Timer } from "../base/internal.js" */
 /** @import { Reply } from "../rtm-locks.js" */
+
+/** The pause before a failed renewal is repeated doubles from the first of these to the second. */
+const RETRY_MS = 1000;
+const RETRY_MS_MAX = 5000;
+
+/** A token from a file often ends with a line break. The service refuses anything but a string. @template T @param {T} token */
+const trimmed = (token) => (typeof token === "string" ? token.trim() : token);
 
 /**
  * A call of `getToken`.
@@ -23,12 +31,14 @@ import { ignore } from "../base/promises.js";
 
 /**
  * @param {Pick<Settings, "token" | "getToken" | "connectTimeoutMs">} options
- * @param {(token: string) => Promise<Reply>} send renews the token of the connection
- * @param {() => void} onRenewed called after a renewal, unless a missing right caused it: the listeners would then repeat the refused
+ * @param {object} hooks
+ * @param {(token: string) => Promise<Reply>} hooks.send renews the token of the connection
+ * @param {() => void} hooks.onAccepted called after every renewal
+ * @param {() => void} hooks.onRenewed called after a renewal, unless a missing right caused it: the listeners would then repeat the refused
  *   request, and trigger renewals in an endless loop
- * @param {() => boolean} isOff whether the client has stopped connecting
+ * @param {() => boolean} hooks.isOff whether the client has stopped connecting
  */
-export function createLoginToken({ token, getToken, connectTimeoutMs }, send, onRenewed, isOff) {
+export function createLoginToken({ token, getToken, connectTimeoutMs }, { send, onAccepted, onRenewed, isOff }) {
   let needsToken = !token;
   /** A new token that the service has not yet accepted or refused. Logins try it first. @type {string | undefined} */
   let offered;
@@ -44,6 +54,13 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
 
   /** The latest call of `getToken`, until it ends. @type {Call | undefined} */
   let call;
+  /** Set from the warning that the token will expire, until it is replaced or the connection ends. @type {{ retry?: Timer } | undefined} */
+  let expiry;
+
+  const endExpiry = () => {
+    clearTimeout(expiry?.retry);
+    expiry = undefined;
+  };
 
   const runningCall = () => (call && since(call.startedAt) < connectTimeoutMs ? call : undefined);
 
@@ -82,8 +99,10 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
     const next = await renewed;
     if (next && typeof next === "string") offered = next;
     try {
-      const reply = await send(next);
+      const reply = await send(trimmed(next));
       accept(next);
+      endExpiry();
+      onAccepted();
       return reply;
     } catch (error) {
       if (offered === next && ![...UNDECIDED, NOT_LOGGED_IN].includes(codeOf(error))) offered = undefined;
@@ -97,10 +116,23 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
     return reply;
   };
 
+  /** Renews a token that will expire, and repeats that until it succeeds. @param {() => string | Promise<string>} source `getToken` */
+  const renewInTime = (source, failures = 0) => {
+    const mine = (expiry ??= {});
+    clearTimeout(mine.retry);
+    renew(Promise.resolve(source).then(fetchFrom)).catch((error) => {
+      if (!failures) console.error(error);
+      if (expiry !== mine) return;
+      clearTimeout(mine.retry);
+      const pauseMs = backoffMs(RETRY_MS, failures, RETRY_MS_MAX) * (0.5 + Math.random());
+      mine.retry = startTimer(renewInTime, pauseMs, source, failures + 1);
+    });
+  };
+
   return {
     renew,
     current,
-    forLogin: () => (used = current()),
+    forLogin: () => trimmed((used = current())),
     isFresh: () => isFresh,
 
     onLogin() {
@@ -132,7 +164,8 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
       return needsToken || current() !== used;
     },
 
-    onWillExpire: () => void (getToken && renew(Promise.resolve(getToken).then(fetchFrom)).catch(console.error)),
+    onWillExpire: () => void (getToken && renewInTime(getToken)),
+    onDisconnect: endExpiry,
 
     /**
      * Renews the token after a request was refused for a missing right, because the user may have gained that right since the token was

@@ -12,6 +12,7 @@ import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
 import { channelKeyOf, keysOf } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
+import { deepCopy } from "../base/values.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
 import { createClaims } from "../locks/claims.js";
 import { createGrants } from "../locks/grants.js";
@@ -21,6 +22,7 @@ import { createProofs } from "../locks/proofs.js";
 import { createWriters } from "../locks/writers.js";
 import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
+import { objectionTo } from "../transport/node-abilities.js";
 import { createRequests } from "../transport/requests.js";
 import { createEarlyRequests } from "./early-requests.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
@@ -40,6 +42,8 @@ export function createSession(options, emit) {
   const { userId, urls, requestTimeoutMs, connectTimeoutMs } = options;
   /** The reply to the latest login; none before the first and after a logout. @type {WireLoginReply | undefined} */
   let loginReply;
+  /** The same reply, which is set before the client sends anything to that node. @type {WireLoginReply | undefined} */
+  let node;
   /** @type {import("../base/promises.js").Deferred<WireLoginReply> & { timer?: Timer } | undefined} */
   let loginWait;
   /** @type {Promise<Reply> | undefined} */
@@ -86,13 +90,14 @@ export function createSession(options, emit) {
 
   // Parts
 
-  const onRenewed = () => {
-    subscriptions.onNewToken();
-    tellAll(listeners.authorized);
-  };
   /** @type {() => boolean} */
   const isOff = () => connection.isOff();
-  const token = createLoginToken(options, (next) => start("renewToken", { token: next }).promise, onRenewed, isOff);
+  const token = createLoginToken(options, {
+    send: (next) => start("renewToken", { token: next }).promise,
+    onAccepted: () => subscriptions.onNewToken(),
+    onRenewed: () => tellAll(listeners.authorized),
+    isOff,
+  });
   const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
   /** @type {import("../transport/failover.js").Stakes} */
@@ -117,6 +122,7 @@ export function createSession(options, emit) {
     nextId: storedSession.nextId,
     send: connection.send,
     onForbidden: token.onForbidden,
+    objectionTo: (request) => (node && connection.isLoggedIn() ? objectionTo(request, node) : undefined),
   });
   /** @type {import("../locks/grants.js").Grants} */
   const grants = createGrants({
@@ -129,9 +135,10 @@ export function createSession(options, emit) {
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
-  const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep) });
+  const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep), onUnclaimed });
   /** @type {import("../locks/claims.js").Claims} */
   const claims = createClaims({ requests, start, grants, inherited, ownTokens, proofs });
+  listeners.authorized.add(claims.onAuthorized);
   const subscriptions = createSubscriptions({
     start,
     grants,
@@ -185,6 +192,11 @@ export function createSession(options, emit) {
     return isLoginPartial() || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
   }
 
+  /** Reports the release of an inherited lock. A call that is asking for it gets it, or a new grant. @param {GrantRef} lock */
+  function onUnclaimed(lock) {
+    if (!claims.machine.claimsOf(lock).length) tell({ event: "session", type: "LOCK_LOST", cause: "UNCLAIMED", ...lock });
+  }
+
   const keysInUse = () => [...claims.machine.keys(), ...inherited.keys(), ...requests.all().flatMap(({ fields }) => keysOf(fields))];
 
   // Login
@@ -229,6 +241,7 @@ export function createSession(options, emit) {
 
   /** @param {WireLoginReply} reply @param {number} sentAt */
   function onLogin(reply, sentAt) {
+    node = reply;
     const unanswered = early.onLogin();
     if (!loginReply) askAnew(unanswered);
     token.onLogin();
@@ -242,7 +255,7 @@ export function createSession(options, emit) {
     loginReply = reply;
     subscriptions.onLogin();
     unanswered.forEach(requests.transmit);
-    endLoginWait()?.resolve(reply);
+    endLoginWait()?.resolve(deepCopy(reply));
     queueMicrotask(() => isEnded || tellAll(listeners.authorized));
   }
 
@@ -323,6 +336,7 @@ export function createSession(options, emit) {
       if (!storedSession.resumeToken() && !requests.all().some(({ sends }) => sends)) clear();
       endLoginWait()?.reject(error ?? refusal("login", currentState === "FAILED" ? FAILED : UNAVAILABLE, reason));
     }
+    if (previousState === "CONNECTED") token.onDisconnect();
     if (previousState === "CONNECTED" && !isEnded) subscriptions.onDisconnect();
     const isNowOnline = currentState === "CONNECTING" ? isOnline : currentState === "CONNECTED" || currentState === "IDLE";
     const nextTokenError = isNowOnline ? undefined : connection.tokenError();
@@ -335,7 +349,7 @@ export function createSession(options, emit) {
 
   /**
    * Called when the connection was closed because a frame was too large. Fails the longest pending request, the likely cause, because
-   * sending it again would close every new connection too.
+   * sending it again would close every new connection too. The client knows the limit only after a login, and not that of a proxy.
    */
   const refuseLongest = (/** @type {string} */ reason) => {
     const [longest] = requests.all().sort((a, b) => b.text.length - a.text.length);
@@ -442,11 +456,11 @@ export function createSession(options, emit) {
     if (endings === endingsBefore) isEnded = false;
     if (shown) await shown;
     if (endings > endingsBefore) throw refusal("login", UNAVAILABLE, "logged out");
-    if (loginReply && connection.state() === "CONNECTED") return loginReply;
+    if (loginReply && connection.state() === "CONNECTED") return deepCopy(loginReply);
     const { promise } = (loginWait ??= deferred());
     loginWait.timer ??= startTimer(onLoginTimeout, connectTimeoutMs, connection.isOff());
     lifecycle.enter(!!shown);
-    connection.open();
+    connection.openSoon();
     return promise;
   }
 

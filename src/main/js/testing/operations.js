@@ -137,9 +137,11 @@ export const OPERATIONS = {
 
   revokeLock(session, request, channel) {
     const lock = channel.lock(request.lockName);
-    const { owner, reason } = request;
-    const revoked = lock.owners.filter((each) => owner === undefined || owner === each.session.userId);
-    if (!revoked.length) throw lock.refusal(-14006, lock.owners.length ? `${lock.ownerText()}, not by '${owner}'` : "nobody owns the lock");
+    const { owner, reason, fencingToken } = request;
+    const owned = lock.owners.filter((each) => owner === undefined || owner === each.session.userId);
+    if (!owned.length) throw lock.refusal(-14006, lock.owners.length ? `${lock.ownerText()}, not by '${owner}'` : "nobody owns the lock");
+    const revoked = owned.filter(({ token }) => token === (fencingToken ?? token));
+    if (!revoked.length) throw staleToken(lock, fencingToken);
     const reply = () => session.reply(request, { owner: revoked[0].session.userId });
     lock.revoke(revoked, session.userId, { revokedBy: session.userId, reason: reason || undefined }, reply);
   },
@@ -147,6 +149,8 @@ export const OPERATIONS = {
   removeLock(session, request, channel) {
     const lock = channel.lock(request.lockName);
     if (request.onlyIfFree && lock.owners.length) throw lock.refusal(-14007, lock.ownerText(), "BUSY");
+    const latestTokens = lock.owners.length ? lock.owners.map(({ token }) => token) : [lock.lastToken];
+    if (request.fencingToken && !latestTokens.includes(request.fencingToken)) throw staleToken(lock, request.fencingToken);
     remove(lock, session, () => session.reply(request));
   },
 
@@ -200,6 +204,9 @@ export const OPERATIONS = {
 
 /** @param {any} request @returns {string[]} */
 const namesIn = ({ lockName, lockNames = [lockName] }) => lockNames;
+
+/** @param {Lock} lock @param {number} token */
+const staleToken = (lock, token) => lock.refusal(-14006, `${lock.ownerText()}, and ${token} is not its latest fencing token`);
 
 const checkMayOwn = (/** @type {Waiter} */ waiter) => {
   const { service, session: { userId }, locks } = waiter;

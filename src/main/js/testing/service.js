@@ -5,6 +5,7 @@
  * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
  * Each of these calls runs synchronously, and passes all resulting frames to `deliver` before it returns.
  */
+import { utf8Length } from "../base/request-rules.js";
 import { Channel } from "./channel.js";
 import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./requests.js";
 import { Session } from "./session.js";
@@ -13,6 +14,7 @@ import { Settlement } from "./settlement.js";
 const NORMAL = 1000;
 const GOING_AWAY = 1001;
 const PAGE_LEFT = 4001;
+const TOO_LARGE = 1009;
 const TRY_AGAIN = 1013;
 /** The connection ended without a close frame. */
 export const BROKEN = 1006;
@@ -44,6 +46,7 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Settings that change what the service does, with their defaults in a node. */
 export const SETTINGS = {
+  "http.frameBytesMax": 65_536,
   "limits.answerKeptMs": 60_000,
   "limits.channelsPerShard": 250_000,
   "limits.inFlightPerSession": 2000,
@@ -233,6 +236,7 @@ export class Service {
 
   receive(/** @type {Connection} */ connection, /** @type {string} */ text) {
     if (!this.connections.has(connection)) return;
+    if (utf8Length(text) > this.settings["http.frameBytesMax"]) return this.close(connection, TOO_LARGE);
     connection.receivedAt = connection.frameAt = this.now;
     this.onActive(connection);
     this.handle(connection, text);
@@ -323,7 +327,8 @@ export class Service {
     this.sessions.set(resumeToken, session);
     Object.assign(connection, { session, reloadMs, announcesLeave, withHeld });
     const reply = { id, errorCode: 0, timestamp: this.now, userId, sessionId: session.id, resumeToken, resumed };
-    connection.deliver({ ...reply, heartbeatMs, offlineAfterMs, node: "node-1", ...(resumed && session.view()) });
+    const abilities = { frameBytesMax: this.settings["http.frameBytesMax"], guardsRemovals: true };
+    connection.deliver({ ...reply, heartbeatMs, offlineAfterMs, node: "node-1", ...abilities, ...(resumed && session.view()) });
     for (const waiter of session.waiters()) waiter.resumed();
     session.setOnline(true);
     connection.timer.cancel();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Implements the methods of `LockService` with which a test controls the in-memory service. `index.d.ts` documents them. */
+import { HANDLE_PORT } from "../api/handle-port.js";
 import { OPERATOR } from "../base/request-rules.js";
 import { asName, asRef, withoutUnset } from "../base/values.js";
 import { FakeTimers, settle } from "./fake-timers.js";
@@ -46,7 +47,11 @@ export const createTestService = (RTM, options) => {
 
   /** Logs in those of these clients that are waiting to reconnect. @param {any[]} some */
   const wake = (some) =>
-    some.filter(({ linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED").map((rtm) => rtm.login());
+    some.filter(({ linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED").map((rtm) => {
+      // `login` alone may pause after failed logins, and the test's clock may stand still.
+      rtm.lock[HANDLE_PORT]().connection.open();
+      return rtm.login();
+    });
 
   const thaw = (/** @type {unknown} */ userId) => {
     const tasks = frozen.get(userId) ?? [];

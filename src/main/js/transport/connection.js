@@ -6,7 +6,7 @@
  *
  * | state                   | what happens                                             | next state                        |
  * |-------------------------|----------------------------------------------------------|-----------------------------------|
- * | IDLE, FAILED            | `open`                                                   | CONNECTING                        |
+ * | IDLE, FAILED            | `open`, `openSoon`                                       | CONNECTING                        |
  * | CONNECTING              | the service answers the login                            | CONNECTED                         |
  * | CONNECTING, CONNECTED   | the socket closes, or is silent for `offlineAfterMs`     | DISCONNECTED                      |
  * | CONNECTED               | the service answers the login of the spare               | DISCONNECTED, and on to CONNECTED |
@@ -33,7 +33,17 @@ import { createFallback } from "./fallback.js";
 import { toForm } from "./http-form.js";
 import { createLoginFailures } from "./login-failures.js";
 import { unpack } from "./packed.js";
-import { afterDisconnect, afterLogin, afterLoss, afterOpen, atNextUrl, atSpareUrl, emptyHistory, isFinal } from "./reconnect-policy.js";
+import {
+  afterDisconnect,
+  afterLogin,
+  afterLoss,
+  afterOpen,
+  atNextUrl,
+  atSpareUrl,
+  emptyHistory,
+  isFinal,
+  spacingOfOpen,
+} from "./reconnect-policy.js";
 import { OPEN, closeSocket, openSocket } from "./sockets.js";
 /** @import { Json, Settings, Socket, Timer, WireLoginReply } from "../base/internal.js" */
 
@@ -77,6 +87,7 @@ export function createConnection(options, hooks) {
   let spare;
   /** @type {Timer} */
   let timer;
+  let timerDueAt = 0;
   let history = emptyHistory(now());
   /** Whether this client is delaying its reconnect, so that clients with locks can go first. */
   let isYielding = false;
@@ -84,6 +95,7 @@ export function createConnection(options, hooks) {
   /** The time limit of one attempt. The first login fails after `connectTimeoutMs`, so that time is divided among the URLs. */
   let attemptMs = connectTimeoutMs / urls.length;
   let attemptEndsAt = 0;
+  let attemptedAt = -Infinity;
 
   /**
    * The state changes to report. If a listener causes another change, that is reported after the current one.
@@ -94,8 +106,11 @@ export function createConnection(options, hooks) {
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
     clearTimeout(timer);
     timer = startTimer(run, delayMs);
+    timerDueAt = now() + delayMs;
   };
 
+  const isDueWithin = (/** @type {number} */ delayMs) => !!timer && timerDueAt <= now() + delayMs;
+  const isOff = () => state === "IDLE" || state === "FAILED";
   const isLoggedIn = () => history.loggedInAt !== undefined;
   const setting = () => ({ urls, suspendAfterMs, now: now(), random: Math.random });
 
@@ -161,7 +176,7 @@ export function createConnection(options, hooks) {
     stop(next.state, reason || `closed: ${code}`, cause);
     // A listener may have called login or logout meanwhile.
     if (socket || state !== next.state || state === "FAILED") return;
-    setTimer(next.delayMs, connect);
+    if (!isDueWithin(next.delayMs)) setTimer(next.delayMs, connect);
     isYielding = next.yields;
   };
 
@@ -190,6 +205,7 @@ export function createConnection(options, hooks) {
     const url = urls[history.urlIndex];
     const WebSocket = fallback.socketClass();
     isYielding = false;
+    attemptedAt = now();
     attemptEndsAt = now() + attemptMs;
     awaitAnswer(url);
     try {
@@ -368,19 +384,29 @@ export function createConnection(options, hooks) {
     failures.onRefused(error, (code) => lose(code, error.reason, error));
   };
 
+  /** Connects now, unless connected or about to be. */
+  const open = () => {
+    if (socket) return;
+    history = afterOpen(history, now());
+    connect();
+  };
+
   return {
     refusalListeners: failures.listeners,
     tokenError: failures.tokenError,
     state: () => state,
     testSocket: failover.testSocket,
     isLoggedIn,
-    isOff: () => state === "IDLE" || state === "FAILED",
+    isOff,
+    open,
 
-    /** Connects now, unless connected or about to be. */
-    open() {
-      if (socket) return;
-      history = afterOpen(history, now());
-      connect();
+    /** Like `open`, for a call of the app. If such calls keep failing, it connects after a pause. */
+    openSoon() {
+      const delayMs = attemptedAt + spacingOfOpen(history) - now();
+      if (socket || delayMs <= 0) return open();
+      if (isDueWithin(delayMs)) return;
+      setTimer(delayMs, open);
+      if (isOff()) setState("CONNECTING", "connecting");
     },
 
     /**

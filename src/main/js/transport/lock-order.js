@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the requests that change a lock in the order in which the app made them, although the service refuses some and they are retried.
- * Requests leave without waiting for each other as long as none is refused.
+ * Makes the requests that change a lock take effect in the order in which the app made them, although the service refuses some for the
+ * moment. Requests leave without waiting for each other, unless this table says otherwise.
  *
- * A request is *postponed* from its refusal until its reply. An acquire with `retry` may be queued for hours, so it is postponed only until
- * it has been sent again.
- *
- * | a later request for the same lock | what happens to it |
+ * | a request | waits while an earlier request for its lock |
  * | --- | --- |
- * | has not been sent yet | It is held back, and so is postponed too. |
- * | frees the lock or ends a wait | It is sent at once, and so overtakes the postponed request. |
- * | has overtaken, and had no effect | It is repeated in its turn, and its caller gets the second reply. |
- * | has overtaken, and succeeded | It is repeated in its turn if the postponed request may undo it (`UNDONE_BY`). |
- * | is a `setLock` that waits for that repeat | It is dropped if the postponed request ends without effect. |
+ * | a release or a cancellation | is a commit, or a refused release |
+ * | a removal, a revocation or a commit | may still be refused |
+ * | any other, and any repeat | is refused, or is waiting too |
+ *
+ * A request counts as *refused* from a temporary refusal until its reply. An acquire with `retry` may be queued for hours, so it counts as
+ * refused only until it has been sent again. The service does not acknowledge a wait either. But a node refuses a request before it answers
+ * a later ping, so that answer shows that the acquire has been admitted.
+ *
+ * A request that has overtaken an earlier one is repeated in its turn if it had no effect, or if the earlier one may undo it (`UNDONE_BY`).
+ * Removals, revocations and commits never overtake, because they must not happen twice: somebody else may have the lock by then.
  *
  * The Java client has the same rules in `LockOrder`.
  * @format
@@ -23,9 +25,7 @@ import { keysOf } from "../base/lock-ref.js";
 /** @import { Request } from "./requests.js" */
 
 /**
- * The operations that change a lock, each with those that undo its success if they take effect afterwards. A removal, a revocation or a
- * commit must not happen twice, because somebody else may have the lock by then. If an acquire undoes a commit, crossings.js rejects its
- * grant.
+ * The operations that change a lock, each with those that undo its success if they take effect afterwards.
  * @type {Record<string, string[]>}
  */
 const UNDONE_BY = {
@@ -40,27 +40,33 @@ const UNDONE_BY = {
   commitLock: [],
 };
 
+const UNREPEATABLE = ["removeLock", "revokeLock", "commitLock"];
+const URGENT = ["releaseLock", "cancelAcquire"];
+
 /** The causes with which an acquire is refused, instead of being queued, because of what the session owns. */
 const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
 /**
  * @typedef {object} Place
  * @property {string[]} keys the locks that the request changes
- * @property {boolean} isPostponed
- * @property {boolean} isHeldBack it is sent as soon as no earlier request is postponed
+ * @property {boolean} isRefused
+ * @property {boolean} isHeldBack it is due, and waits for an earlier request
+ * @property {boolean} keepsTurn it has been sent before, so it does not overtake again, even if it is urgent
+ * @property {{ isAnswered: boolean }} [ping] for an acquire with `retry`: the ping behind its latest attempt
  * @property {Set<Request>} overtaken the earlier requests that may take effect after the attempts under its current id
  * @property {Request[]} [undoers] for a `setLock` that has succeeded: the earlier requests because of which it is repeated
  */
-
-const freesLock = (/** @type {Request} */ { op }) => op === "releaseLock" || op === "commitLock";
 
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
 
 /** Whether this reply says that its request has changed nothing. @param {Json} reply */
 export const hadNoEffect = (reply) => !!reply.errorCode || reply.cancelled === false;
 
-/** @param {(request: Request) => void} transmit sends a request that was held back */
-export function createLockOrder(transmit) {
+/**
+ * @param {(request: Request) => void} transmit sends a request that was held back
+ * @param {() => Promise<unknown>} sendPing
+ */
+export function createLockOrder(transmit, sendPing) {
   /** @type {Map<Request, Place>} */
   const places = new Map();
   /** The pending requests of each lock, oldest first. @type {Map<string, Request[]>} */
@@ -75,8 +81,10 @@ export function createLockOrder(transmit) {
   const before = (/** @type {Request} */ request) => neighbours(request, (queue, index) => queue.slice(0, index));
   const after = (/** @type {Request} */ request) => neighbours(request, (queue, index) => queue.slice(index + 1));
 
-  const isPostponed = (/** @type {Request} */ request) => !!places.get(request)?.isPostponed;
+  const isRefused = (/** @type {Request} */ request) => !!places.get(request)?.isRefused;
   const isHeldBack = (/** @type {Request} */ request) => !!places.get(request)?.isHeldBack;
+  const isPostponed = (/** @type {Request} */ request) => isRefused(request) || isHeldBack(request);
+  const mayBeRefused = (/** @type {Request} */ request) => isPostponed(request) || !places.get(request)?.ping?.isAnswered;
 
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
@@ -89,6 +97,26 @@ export function createLockOrder(transmit) {
     for (const each of next) queueMicrotask(() => isHeldBack(each) && transmit(each));
   };
 
+  /** Finds out whether the service has admitted an acquire that may be queued. @param {Request} acquire */
+  const pingBehind = (acquire) => {
+    const place = places.get(acquire);
+    if (!place || place.ping || !acquire.sends || isPostponed(acquire)) return;
+    const ping = { isAnswered: false };
+    place.ping = ping;
+    const onAnswer = () => (ping.isAnswered = true);
+    const onFailure = () => place.ping === ping && (place.ping = undefined);
+    sendPing()
+      .then(onAnswer, onFailure)
+      .then(() => resumeAfter(acquire));
+  };
+
+  /** The table at the top. @param {Request} request @param {Place} place @returns {(earlier: Request) => boolean} */
+  const blockerTestOf = ({ op }, { keepsTurn }) => {
+    if (UNREPEATABLE.includes(op)) return mayBeRefused;
+    if (!URGENT.includes(op) || keepsTurn) return isPostponed;
+    return (earlier) => earlier.op === "commitLock" || (op === "releaseLock" && earlier.op === op && isRefused(earlier));
+  };
+
   return {
     before,
     after,
@@ -98,13 +126,13 @@ export function createLockOrder(transmit) {
     add(request) {
       if (request.mayBeOvertaken || !(request.op in UNDONE_BY)) return;
       const keys = [...new Set(keysOf(request.fields))];
-      places.set(request, { keys, isPostponed: false, isHeldBack: false, overtaken: new Set() });
+      places.set(request, { keys, isRefused: false, isHeldBack: false, keepsTurn: false, overtaken: new Set() });
       for (const key of keys) queues.set(key, [...(queues.get(key) ?? []), request]);
     },
 
     /** @param {Request} request */
     remove(request) {
-      if (isPostponed(request)) resumeAfter(request);
+      resumeAfter(request);
       for (const key of places.get(request)?.keys ?? []) {
         const rest = queues.get(key)?.filter((each) => each !== request) ?? [];
         if (rest.length) queues.set(key, rest);
@@ -117,28 +145,32 @@ export function createLockOrder(transmit) {
     holdsBack(request) {
       const place = places.get(request);
       if (!place) return false;
-      const postponed = before(request).filter(isPostponed);
-      const isUrgent = request.op === "cancelAcquire" || (freesLock(request) && !postponed.some(freesLock));
-      const mayOvertake = isUrgent && !place.isHeldBack;
-      place.isHeldBack = postponed.length > 0 && !mayOvertake;
-      place.isPostponed ||= place.isHeldBack;
-      if (!place.isHeldBack) for (const earlier of postponed) place.overtaken.add(earlier);
+      const earlier = before(request);
+      const blockers = earlier.filter(blockerTestOf(request, place));
+      place.isHeldBack = blockers.length > 0;
+      if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
+      blockers.filter(mayBeQueued).forEach(pingBehind);
       return place.isHeldBack;
     },
 
     /** @param {Request} request */
     onSent(request) {
       const place = places.get(request);
-      if (!place?.isPostponed || !mayBeQueued(request)) return;
-      place.isPostponed = false;
+      if (!place) return;
+      place.ping = undefined;
+      if (mayBeQueued(request)) place.isRefused = false;
       resumeAfter(request);
     },
 
-    /** The service has refused a request, which will be sent again. @param {Request} request */
-    postpone(request) {
+    /**
+     * A request has been answered, but will be sent again.
+     * @param {Request} request
+     * @param {boolean} wasRefused false if it is repeated because it has overtaken another
+     */
+    postpone(request, wasRefused) {
       const place = places.get(request);
       if (!place) return;
-      place.isPostponed = true;
+      place.isRefused = wasRefused;
       if (!request.sends) place.overtaken.clear();
       for (const later of after(request)) if (later.sends) places.get(later)?.overtaken.add(request);
     },
@@ -146,7 +178,7 @@ export function createLockOrder(transmit) {
     /** Makes a postponed request wait for its turn, even if it frees a lock. @param {Request} request */
     holdBack(request) {
       const place = places.get(request);
-      if (place) place.isHeldBack = true;
+      if (place) Object.assign(place, { isHeldBack: true, keepsTurn: true });
     },
 
     /** Whether this final reply came out of turn, so that the request has to be repeated. @param {Request} request @param {Json} reply */

@@ -17,8 +17,12 @@
  * *Another* URL is a random one after a login, so that the clients of a dead node spread over the others, and otherwise the next in the
  * list. A client is *urgent* if it has locks or pending calls. It is DISCONNECTED during the delay, or SUSPENDED once it has had no
  * connection for `suspendAfterMs`.
+ *
+ * The app can cut a delay short, or restart a FAILED client, with a call such as `login`. A listener may do that after every failure, so
+ * only the first few of these *opens* since the latest login connect at once.
  * @format
  */
+import { backoffMs } from "../base/backoff.js";
 import { BAD_FRAMES, BROKEN, GOING_AWAY, ORIGIN_REFUSED, OVERLOADED, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED } from "./close-codes.js";
 
 /** The upper bound of the random pause between attempts. It starts at `RETRY_MS`, and doubles with each failure up to `RETRY_MS_MAX`. */
@@ -35,6 +39,7 @@ const OUTAGE_MS = 5000;
 const OUTAGE_RETRY_MS_MIN = 1000;
 /** For the backoff, a refusal by an overloaded node counts as this many additional failures. */
 const FAILURES_OF_OVERLOAD = 4;
+const IMMEDIATE_OPENS = 3;
 
 /**
  * @typedef {object} History
@@ -44,6 +49,7 @@ const FAILURES_OF_OVERLOAD = 4;
  * @property {number} disconnectedAt
  * @property {number} failures the exponent of the backoff
  * @property {number} failingSince the time of the first failure since the latest login
+ * @property {number} opens how often the app has caused an attempt since the latest login
  *
  * @typedef {object} Loss
  * @property {number} code the close code
@@ -66,7 +72,7 @@ const FAILURES_OF_OVERLOAD = 4;
 export const isFinal = (code) => [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER].includes(code);
 
 /** @param {number} now @returns {History} */
-export const emptyHistory = (now) => ({ urlIndex: 0, latestUrl: "", disconnectedAt: now, failures: 0, failingSince: Infinity });
+export const emptyHistory = (now) => ({ urlIndex: 0, latestUrl: "", disconnectedAt: now, failures: 0, failingSince: Infinity, opens: 0 });
 
 /** @param {History} history */
 const isLoggedIn = ({ loggedInAt }) => loggedInAt !== undefined;
@@ -77,7 +83,14 @@ const isLoggedIn = ({ loggedInAt }) => loggedInAt !== undefined;
  * @param {number} now
  * @returns {History}
  */
-export const afterOpen = (history, now) => ({ ...history, failures: 0, disconnectedAt: now });
+export function afterOpen(history, now) {
+  const failures = spacingOfOpen(history) ? history.failures : 0;
+  return { ...history, failures, disconnectedAt: now, opens: history.opens + 1 };
+}
+
+/** The least time from the latest attempt to one that the app asks for. @param {History} history */
+export const spacingOfOpen = ({ opens }) =>
+  opens < IMMEDIATE_OPENS ? 0 : backoffMs(RETRY_MS, opens - IMMEDIATE_OPENS, URGENT_RETRY_MS_MAX);
 
 /**
  * @param {History} history
@@ -86,7 +99,7 @@ export const afterOpen = (history, now) => ({ ...history, failures: 0, disconnec
  * @returns {History}
  */
 export function afterLogin(history, url, { urls, now }) {
-  return { ...history, urlIndex: indexOf(url, urls), latestUrl: url, loggedInAt: now, failures: 0, failingSince: Infinity };
+  return { ...history, urlIndex: indexOf(url, urls), latestUrl: url, loggedInAt: now, failures: 0, failingSince: Infinity, opens: 0 };
 }
 
 /**
@@ -123,10 +136,15 @@ export function afterLoss(history, loss, setting) {
   const { now, suspendAfterMs } = setting;
   const failing = { ...history, failingSince: Math.min(history.failingSince, now) };
   const { delayMs, failures = history.failures, yields = false } = pauseAfter(failing, loss, setting);
-  const next = afterDisconnect(atUrlAfter({ ...failing, failures }, loss, setting), now);
+  // A node that asks for a pause gets one, even right after a login.
+  const opens = isOverload(loss.code) ? Math.max(history.opens, IMMEDIATE_OPENS) : history.opens;
+  const next = afterDisconnect(atUrlAfter({ ...failing, failures, opens }, loss, setting), now);
   const away = now - next.disconnectedAt < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
   return { history: next, state: delayMs === Infinity ? "FAILED" : away, delayMs, yields };
 }
+
+/** @param {number} code */
+const isOverload = (code) => code === OVERLOADED || code === RATE_IGNORED;
 
 /** @type {(history: History, loss: Loss) => boolean} */
 const isShardBack = (history, { code, isLoginPartial }) => isLoggedIn(history) && code === OVERLOADED && isLoginPartial;
@@ -147,7 +165,7 @@ function pauseAfter(history, loss, setting) {
  * @type {(history: History, loss: Loss, setting: Setting) => Pause}
  */
 function backoff(history, { code, isUrgent }, { now, random }) {
-  const failures = history.failures + (code === OVERLOADED || code === RATE_IGNORED ? FAILURES_OF_OVERLOAD : 0);
+  const failures = history.failures + (isOverload(code) ? FAILURES_OF_OVERLOAD : 0);
   const maxMs = isUrgent && code !== RATE_IGNORED ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX;
   const minMs = now - history.failingSince > OUTAGE_MS ? OUTAGE_RETRY_MS_MIN : 0;
   return { delayMs: Math.max(minMs, random() * Math.min(maxMs, RETRY_MS * 2 ** failures)), failures: failures + 1 };

@@ -10,7 +10,8 @@
  * | SENT | an error that is not final (`UNDECIDED`) | BACKOFF, or settled if it must not be retried |
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
- * | PENDING, BACKOFF | it is due, but an earlier request for its lock is postponed (lock-order.js) | PENDING, until its turn |
+ * | PENDING, BACKOFF | it is due, but has to wait for an earlier request (lock-order.js) | PENDING, until its turn |
+ * | PENDING, SENT | it is due, but the node could not serve it (node-abilities.js) | settled, forgotten |
  * | SENT | a reply that came out of turn (lock-order.js) | PENDING with a new id, until its turn |
  * | SENT | any other reply | settled, forgotten |
  * | any | deadline, abort, long outage | settled; ABANDONED if the service must still get it, else forgotten |
@@ -18,15 +19,13 @@
  * | any | a new session | PENDING if it only reads, waits, was never sent or follows such an acquire, else settled |
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
-import { FORBIDDEN, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, STORAGE_FORBIDDEN, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
+import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
 import { lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
-
-const LACKS_RIGHT = [FORBIDDEN, STORAGE_FORBIDDEN];
 
 const IS_IDEMPOTENT = /^(ask|get|sub|unsub|ping|renew)/;
 /**
@@ -43,6 +42,8 @@ const THROTTLE_MS = 100;
 const ROUND_TRIP_MS_MAX = 1000;
 /** How long a request waits for a new login token. */
 const RENEWAL_MS_MAX = 10_000;
+/** After the timeout of a wait, the service has this long, plus two round trips, to report it or to grant a free lock. */
+const LAST_REPLY_MS = 1000;
 
 /** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
@@ -56,6 +57,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {string} text the frame
  * @property {number} startedAt
  * @property {number} waitMs for how long it may wait at the service; `Infinity`: there is no deadline
+ * @property {number} [waitEndsAt]
  * @property {number} sends the number of attempts that may have had an effect
  * @property {number} [sentAt] the time of the first attempt, because any reply may be a delayed reply to that attempt
  * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
@@ -64,6 +66,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {number} postponements how often it was answered and then had to be sent again
  * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
  * @property {boolean} [wasForbidden]
+ * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]
  * @property {{ key: string, token: number, isGuarded: boolean }[]} [crossed] for an acquire: the releases that may have ended its grant,
  *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
@@ -88,13 +91,14 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @param {() => number} options.nextId
  * @param {(text: string) => boolean} options.send
  * @param {(madeAt: number) => Promise<unknown> | undefined} [options.onForbidden] resolves when the connection has a new token
+ * @param {(request: Request) => RtmError | undefined} [options.objectionTo] why the request must not be sent to the present node
  */
-export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
+export function createRequests({ timeoutMs, nextId, send, onForbidden, objectionTo }) {
   /** @type {Set<Request>} */
   const pending = new Set();
   /** @type {Map<number, Request>} */
   const byId = new Map();
-  const order = createLockOrder((request) => transmit(request));
+  const order = createLockOrder((request) => transmit(request), () => start("ping", {}).promise);
   let lastSerial = 0;
   let isWarned = false;
   let roundTripMs = 0;
@@ -116,8 +120,11 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   const textOf = (/** @type {number} */ id, /** @type {string} */ op, /** @type {Fields} */ fields) =>
     JSON.stringify({ ...{ id, op }, ...fields, ...{ id, op } });
 
+  const deadlineAfter = (/** @type {number} */ waitMs) =>
+    waitMs ? waitMs + Math.min(timeoutMs, LAST_REPLY_MS + 2 * roundTripMs) : timeoutMs;
+
   /** @type {Start} */
-  const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = waitMs + timeoutMs, ...more } = {}) => {
+  const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = deadlineAfter(waitMs), ...more } = {}) => {
     const mustArrive = MUST_ARRIVE.test(op);
     // `acquireId` keeps a delayed release or cancellation from affecting a later acquire.
     if (mustArrive) fields = { acquireId: id, ...fields };
@@ -129,7 +136,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     pending.add(request);
     byId.set(id, request);
     order.add(request);
-    const setDeadline = () => (request.deadline = startTimer(() => abandon(request, "no answer"), deadlineMs));
+    const setDeadline = () => {
+      request.waitEndsAt = now() + waitMs;
+      request.deadline = startTimer(() => abandon(request, "no answer"), deadlineMs);
+    };
     if (!activation()?.then(() => pending.has(request) && setDeadline())) setDeadline();
     try {
       transmit(request);
@@ -138,6 +148,17 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
       throw error;
     }
     return request;
+  };
+
+  /** Whether an earlier release or cancellation would affect this acquire, because it has followed a new id. @param {Request} request */
+  const isCoveredByEarlier = (request) =>
+    request.op === "acquireLock" && order.before(request).some(({ fields }) => (fields.acquireId ?? 0) >= request.id);
+
+  /** The service counts `timeoutMs` from the arrival of an acquire, so a delayed one asks only for the rest. @param {Request} request */
+  const shortenWait = (request) => {
+    const { id, op, fields, waitEndsAt = Infinity } = request;
+    const leftMs = Math.max(1, Math.ceil(waitEndsAt - now()));
+    if (fields.retry && leftMs < (fields.timeoutMs ?? 0)) request.text = textOf(id, op, { ...fields, timeoutMs: leftMs });
   };
 
   /**
@@ -154,6 +175,14 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
       forget(request);
       return false;
     }
+    const objection = objectionTo?.(request);
+    if (objection) {
+      // An earlier attempt at another node may have had an effect.
+      abandon(request, sends ? objection.reason : objection, true);
+      return false;
+    }
+    if (!sends && isCoveredByEarlier(request)) renumber(request, nextId());
+    if (!sends) shortenWait(request);
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
     const isSent = sendText(request.text);
@@ -175,10 +204,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     return (isPatient || isInTime) && (sends > 1 || !isAbandoned);
   };
 
-  const postpone = (/** @type {Request} */ request) => {
+  const postpone = (/** @type {Request} */ request, /** @type {boolean} */ wasRefused) => {
     request.postponements++;
     if (!request.sends) request.crossed = undefined;
-    order.postpone(request);
+    order.postpone(request, wasRefused);
   };
 
   /**
@@ -197,7 +226,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     clearTimeout(request.backoff);
     request.sends = 0;
     renumber(request, nextId());
-    postpone(request);
+    postpone(request, false);
     order.holdBack(request);
     transmit(request);
     return true;
@@ -207,18 +236,22 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   const backOff = (request, errorCode, delayMs = request.sends * backoffMs()) => {
     // Unless the outcome is unknown, the refused attempt had no effect, so do not count it in `sends` and `sentAt`.
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
-    postpone(request);
+    postpone(request, true);
     // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
     const waitsForTurn = errorCode === RATE_LIMITED && order.before(request).some(order.isPostponed);
     if (waitsForTurn) return order.holdBack(request);
     const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
-    request.backoff = startTimer(transmit, delayMs + queueMs, request);
+    // The last attempt of a throttled wait comes at its timeout, so that the caller learns why it has failed.
+    const { waitMs, waitEndsAt = Infinity } = request;
+    const delayMsMax = errorCode === RATE_LIMITED && waitMs ? waitEndsAt - now() : Infinity;
+    request.backoff = startTimer(transmit, Math.min(delayMs + queueMs, delayMsMax), request);
   };
 
   /** @param {Request} request @param {number} errorCode @returns whether it is sent again with a new login token */
   const awaitsNewToken = (request, errorCode) => {
-    const { wasForbidden, isPatient, isAbandoned, startedAt } = request;
-    const renewal = LACKS_RIGHT.includes(errorCode) && !wasForbidden && !isPatient && !isAbandoned && onForbidden?.(startedAt);
+    const { wasForbidden, mayLackRight, isPatient, isAbandoned, startedAt } = request;
+    const mayRenew = !wasForbidden && !mayLackRight && !isPatient && !isAbandoned;
+    const renewal = LACKS_RIGHT.includes(errorCode) && mayRenew && onForbidden?.(startedAt);
     if (!renewal) return false;
     request.wasForbidden = true;
     backOff(request, errorCode, RENEWAL_MS_MAX);
@@ -242,7 +275,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     request.endedWithoutEffect = hadNoEffect(reply);
     forget(request);
     // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
-    if (LACKS_RIGHT.includes(reply.errorCode))
+    if (LACKS_RIGHT.includes(reply.errorCode) && !request.mayLackRight)
       warnOnce(`${request.op} in the channel "${request.fields.channel}": ${error.message}`, `${request.op} ${error.message}`);
     if (!error && request.sends === 1 && request.sentAt && !request.fields.afterAcquire)
       roundTripMs = Math.max(0, Math.min(ROUND_TRIP_MS_MAX, since(request.sentAt) - (reply.waitedMs ?? 0)));

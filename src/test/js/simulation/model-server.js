@@ -3,12 +3,15 @@ import { Owner } from "../../../main/js/testing/owner.js";
 import { GatewayRefusal } from "../../../main/js/testing/requests.js";
 import { BROKEN, RETURN_MS, Service } from "../../../main/js/testing/service.js";
 import { Session } from "../../../main/js/testing/session.js";
+import { queuesChanged } from "../../../main/js/testing/waiter.js";
 
 /** `ttl` is a lower bound. */
 const LATER_MS = 2000;
 /** What a client never hears that speaks the protocol. */
 const FAULTS = [-10002, -10006, -10008, -10014, -10017, -10019, -14005];
 const DRAINING = 1001;
+const FORBIDDEN = -14010;
+const NEED_NO_RIGHT = ["releaseLock", "cancelAcquire", "unsubscribe"];
 
 export const newNode = (name) => ({ name, isOpen: true, hasQuorum: true, isUnplugged: false, frozenUntil: 0 });
 
@@ -22,6 +25,25 @@ class ModelSession extends Session {
   unheardBy = undefined;
   /** The `attempt` and time of the login that has begun it. A page may have a second client, whose logins repeat none of the first. */
   firstLogin = undefined;
+
+  /** The channel in which its login token gives it no rights. */
+  closedChannel = undefined;
+
+  /** A token such as "without c" ends the waits and the subscription in that channel. */
+  useToken(token = "") {
+    this.closedChannel = this.service.isCalm ? undefined : /^without (.*)/.exec(token)?.[1];
+    const isClosed = ({ ref }) => ref.channel === this.closedChannel;
+    for (const waiter of this.waiters().filter(({ locks }) => isClosed(locks[0]))) {
+      waiter.dequeue();
+      this.refuse(waiter.request, new GatewayRefusal(FORBIDDEN, "the token lacks the right"));
+      queuesChanged(waiter.locks);
+    }
+    for (const channel of [...this.subscriptions.keys()].filter(isClosed)) {
+      this.subscriptions.delete(channel);
+      this.send({ event: "session", type: "SUBSCRIPTION_ENDED", ...channel.ref });
+    }
+    this.service.settlement.run();
+  }
 
   noteId({ id, op, channel, lockName }) {
     const what = [op, channel, lockName].join();
@@ -57,6 +79,8 @@ class ModelSession extends Session {
     if (!connection.node.hasQuorum) throw new GatewayRefusal(-14009, "no shard answers");
     const known = this.requests.get(request.id);
     if (known) known.isMuted = false;
+    const lacksRight = request.channel === this.closedChannel && !NEED_NO_RIGHT.includes(request.op);
+    if (lacksRight && !known) throw new GatewayRefusal(FORBIDDEN, "the token lacks the right");
     const trouble = !known && service.troubleWith(request);
     if (trouble) service.refuseFrame(connection, request, new GatewayRefusal(trouble, "trouble"));
     if (trouble && (trouble !== -14002 || world.chance(0.5))) return;
@@ -183,6 +207,7 @@ export class ModelServer extends Service {
   onFrame(connection, frame) {
     this.world.onRequest?.(frame);
     super.onFrame(connection, frame);
+    if (frame.op === "renewToken" || frame.op === "login") connection.session?.useToken(frame.token);
   }
 
   refuseFrame(connection, frame, refusal) {

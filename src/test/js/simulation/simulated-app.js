@@ -11,6 +11,7 @@ const HOLD_MS = 30_000;
 const APPS_MAX = 6;
 /** What a page may do as soon as it is loaded, before its login is answered. */
 const FIRST_IDEAS = ["acquire", "withLock", "keepLock", "useLock", "handle"];
+const IDEAS_IN_LISTENERS = [...FIRST_IDEAS, "release", "cancel", "revoke", "remove", "look", "subscribe", "renewToken"];
 
 /** What an application may be told when a call fails. */
 const isExplained = (error) =>
@@ -63,6 +64,7 @@ export class App {
       if (currentState === "FAILED") this.channels.clear();
       if (reason === "closed: 4409") world.broken("aSessionHasOnePage", `${name} lost it to another connection`);
     });
+    if (world.chance(0.3)) this.#callBackInListeners();
     this.#login();
     if (!this.isQuiet && world.chance(0.6)) this[world.pick(FIRST_IDEAS)]();
     this.#think();
@@ -70,6 +72,21 @@ export class App {
 
   get isQuiet() {
     return this.world.isCalm;
+  }
+
+  #callBackInListeners() {
+    const { rtm, world } = this;
+    const isActive = () => !this.isQuiet && !this.isLeaving;
+    rtm.addEventListener("linkState", ({ currentState }) => {
+      const isDown = ["DISCONNECTED", "SUSPENDED", "FAILED"].includes(currentState);
+      if (isDown && isActive()) this.call("login in a listener", () => rtm.login());
+    });
+    for (const type of ["lock", "linkState", "session"])
+      rtm.addEventListener(type, (event) => {
+        if (isActive() && world.chance(0.1)) this[world.pick(IDEAS_IN_LISTENERS)]();
+        event.snapshot?.splice(0);
+        event.channel = "changed by the app";
+      });
   }
 
   /** One that has timed out is still sent. */
@@ -363,7 +380,7 @@ export class App {
   }
 
   remove() {
-    this.#ask("removeLock", { ...this.draw.lock(), onlyIfFree: this.draw.maybe(0.3, true, false) });
+    this.#ask("removeLock", this.draw.remove());
   }
 
   set() {
@@ -384,8 +401,8 @@ export class App {
     this.call(method, () => this.rtm.storage[method](this.draw.write(this.#ticket)));
   }
 
-  renewToken() {
-    this.call("renewToken", () => this.rtm.renewToken("next"));
+  renewToken(token = this.draw.token()) {
+    this.call(`renewToken ${token}`, () => this.rtm.renewToken(token));
   }
 
   /** Whether one is subscribed is sure only after a call that was alone. */

@@ -106,7 +106,20 @@ export class Options {
   }
 
   revoke() {
-    return { ...this.lock(), owner: this.maybe(0.3, ...USERS), reason: this.maybe(0.5, "we close") };
+    return { ...this.lock(), owner: this.maybe(0.3, ...USERS), fencingToken: this.#recentToken(), reason: this.maybe(0.5, "we close") };
+  }
+
+  remove() {
+    return { ...this.lock(), onlyIfFree: this.maybe(0.3, true, false), fencingToken: this.#recentToken() };
+  }
+
+  #recentToken() {
+    return this.maybe(0.3, ...[0, 1, 2].map((age) => Math.max(1, this.world.server.lastToken - age)));
+  }
+
+  /** A login token. `ModelServer` reads from it in which channel the user has no rights. */
+  token() {
+    return this.world.chance(0.5) ? "next" : `without ${this.world.pick(CHANNELS)}`;
   }
 
   subscribe() {

@@ -22,6 +22,7 @@ const EFFECTS = {
   acquireLock: (state) => ({ ttl: DEFAULT_TTL, ...state, isOwned: true }),
   releaseLock: (state) => state && { ...state, isOwned: false },
   commitLock: (state) => state && { ...state, isOwned: false },
+  revokeLock: (state) => state && { ...state, isOwned: false },
   cancelAcquire: (state) => state,
   setLock: (state, { ttl }) => ({ isOwned: false, ...state, ttl }),
   removeLock: () => undefined,
@@ -63,7 +64,6 @@ export class OrderSimulation extends Simulation {
     const named = isList ? { channel, lockNames } : { channel, lockName: "a" };
     const grants = [];
     let openAcquires = 0;
-    let openSets = 0;
     /** @type {LockState} */
     let expected;
     this.#refusalsLeft = REFUSALS_PER_BURST_MAX;
@@ -71,8 +71,6 @@ export class OrderSimulation extends Simulation {
       const op = this.pick(isList ? CALLS_FOR_A_LIST : CALLS_FOR_ONE_LOCK);
       // A commit writes what the app has done under a grant, so the app waits for that grant.
       while (op === "commitLock" && openAcquires > 0) await this.advance(10);
-      // A removal that has succeeded is never repeated, so the manual tells the app to await the calls that could create the lock again.
-      while (op === "removeLock" && openAcquires + openSets > 0) await this.advance(10);
       const fields = { ...named, ...this.#optionsOf(op, expected) };
       this.trace(`alice calls ${op} ${JSON.stringify(fields)}`);
       const onResult = (result) => result.signal && grants.push(result);
@@ -80,10 +78,6 @@ export class OrderSimulation extends Simulation {
       if (op === "acquireLock") {
         openAcquires++;
         outcome.then(() => openAcquires--);
-      }
-      if (op === "setLock") {
-        openSets++;
-        outcome.then(() => openSets--);
       }
       expected = EFFECTS[op](expected, fields);
       if (this.chance(0.03)) for (const connection of this.server.connections) this.server.close(connection, BROKEN);

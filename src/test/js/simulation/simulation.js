@@ -19,7 +19,7 @@ const EVENTS_PER_BATCH = 64;
 
 const IDEAS = {
   acquire: 6, withLock: 6, holdLock: 2, keepLock: 4, handle: 4, useLock: 2, useOwner: 2, useViewers: 1, request: 4, steal: 1,
-  readers: 2, release: 1, cancel: 1, ask: 2, revoke: 1, remove: 1, set: 2, look: 2, write: 1, renewToken: 1,
+  readers: 2, release: 1, cancel: 1, ask: 2, revoke: 1, remove: 1, set: 2, look: 2, write: 1, renewToken: 2,
   subscribe: 2, unsubscribe: 1, logout: 1, drop: 1, reload: 3, visit: 1, duplicate: 1, leave: 1,
 };
 const TROUBLES = {
@@ -243,6 +243,7 @@ export class Simulation extends SeededRun {
       page.reach = "all";
       page.thaw();
       page.run(() => app.endAll());
+      page.run(() => app.renewToken("next"));
     }
     for (const node of this.server.nodes) {
       node.isOpen = true;

@@ -2,6 +2,8 @@
 import { mulberry32 } from "./random.js";
 
 const NAMES = ["channel", "lockName", "userId", "to", "owner", "key", "only"];
+/** The only way not to set these is to leave them out. */
+const NEVER_UNSET = ["data", "lockName", "ticket", "fencingToken", "owner"];
 const DURATIONS = ["idleMs", "idleWarningMs", "saveAfterMs", "connectTimeoutMs", "requestTimeoutMs", "suspendAfterMs"];
 
 /** An id as a database driver has it. */
@@ -33,11 +35,12 @@ export class LooseValues {
   }
 
   options(clean) {
-    return clean && Object.fromEntries(Object.entries(clean).map(([name, value]) => [name, this.#option(name, value)]));
+    const entries = Object.entries(clean ?? {}).filter(([name, value]) => value !== undefined || !NEVER_UNSET.includes(name));
+    return clean && Object.fromEntries(entries.map(([name, value]) => [name, this.#option(name, value)]));
   }
 
   #option(name, value) {
-    if (value === undefined) return name === "data" || name === "ticket" ? undefined : this.pick(undefined, null);
+    if (value === undefined) return this.pick(undefined, null);
     if (NAMES.includes(name)) return this.name(value);
     if (name === "lockNames") return value.map((each) => this.name(each));
     if (name === "data" || name === "storage") return value.map((item) => this.options(item));

@@ -128,12 +128,12 @@ export class World {
 
 /**
  * Runs a test in a world of its own.
- * @param {(world: World) => Promise<void>} story
+ * @param {(world: World, context: import("node:test").TestContext) => Promise<void>} story
  */
-export const inWorld = (story) => async () => {
+export const inWorld = (story) => async (context) => {
   const world = new World();
   try {
-    await story(world);
+    await story(world, context);
   } finally {
     world.end();
   }
