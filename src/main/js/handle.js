@@ -4,7 +4,7 @@
  * has a state to which the UI can subscribe. When the app switches it to another lock, the handle saves its edits and releases the previous
  * lock in the background.
  */
-import { OFF } from "./api/handle-port.js";
+import { HANDLE_PORT, OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
 import { identityOf } from "./base/values.js";
@@ -13,7 +13,6 @@ import { clearDrafts, clearingListeners, createDrafts } from "./handle/drafts.js
 import { createEditing } from "./handle/editing.js";
 import { documentAt } from "./handle/http-document.js";
 import { readHandleOptions } from "./handle/options.js";
-import { portOf } from "./handle/port.js";
 import { followLogout, saveEdits, unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import RTM, { HandleOptions, LockHandle, Loose } from "./rtm-locks.js" */
@@ -22,7 +21,9 @@ export { clearDrafts, documentAt, saveEdits, unsavedEdits, watchUnsavedEdits };
 
 /** @param {RTM} rtm @param {Loose<HandleOptions> | null} [initial] @returns {LockHandle} */
 export function lockHandle(rtm, initial) {
-  const port = portOf(rtm);
+  /** @type {import("./api/handle-port.js").HandlePort} */
+  const port = Reflect.get(rtm?.lock ?? {}, HANDLE_PORT)?.();
+  if (!port) throw new TypeError("the first argument of lockHandle must be a client of rtm-locks");
   followLogout(rtm);
   /** @type {{ key: string, editing: Editing } | undefined} */
   let current;

@@ -22,7 +22,7 @@ const OPENING = -1;
  * @param {import("./drafts.js").Drafts} drafts
  * @param {import("./options.js").LatestSettings} settings
  * @param {import("./saver.js").Saver} saver
- * @param {import("./problems.js").Problems} problems
+ * @param {import("./editing.js").Problems} problems
  * @param {() => void} onChange
  */
 export function createPreviews(writers, drafts, settings, saver, problems, onChange) {
@@ -59,12 +59,12 @@ export function createPreviews(writers, drafts, settings, saver, problems, onCha
         const content = contentOf(fieldOf(result, "value"));
         saver.dispatch({ type: "offered", content, isGlimpse });
       }
-      const showsOwnFailure = failure && problems.error() === failure;
-      if (isWanted() && showsOwnFailure) problems.clearError();
+      const showsOwnFailure = failure && problems.error === failure;
+      if (isWanted() && showsOwnFailure) problems.error = undefined;
     } catch (error) {
       if (!isWanted() || isGlimpse) return;
       failure = /** @type {Error} */ (error);
-      problems.setError(failure);
+      problems.error = failure;
       const pauseMs = previewPauseMs(error, failures);
       if (pauseMs !== undefined) retryTimer = startTimer(start, pauseMs, position, failures + 1);
     }

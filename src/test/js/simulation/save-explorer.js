@@ -215,7 +215,7 @@ export function createExplorer(loadModule, app) {
     if (request === world.running)
       world.answer = isAccepted
         ? { version: row.version + 1, record: NORMALIZERS[backend](request.record, row.version) }
-        : { outcome: "conflict" };
+        : { isConflict: true };
     if (!isAccepted) return;
     const isSeen = request.seen === row.version || request.record.text.trim() === row.record.text.trim();
     ensure(!row.isOthers || isSeen, "4: somebody else's change is overwritten");
@@ -302,8 +302,8 @@ export function createExplorer(loadModule, app) {
     answer: [
       () => world.answer,
       () => {
-        const { outcome, version, record } = redirects ? { outcome: "unclear" } : world.answer;
-        if (outcome) return finish({ type: "disputed", outcome });
+        const { isConflict, version, record } = world.answer;
+        if (isConflict || redirects) return finish({ type: "disputed" });
         const returned = returnsRecord && contentOf(record);
         finish({ type: "answered", sent: world.state.request.sent, version: isBare ? undefined : version, returned });
       },
@@ -399,7 +399,7 @@ export function createExplorer(loadModule, app) {
         problem,
         settling,
       ],
-      [base.unmerged?.sent.json, !base.isOffered, !base.isGlimpse, !autosave && !base.isOwn, request?.isOvertaken],
+      [base.unmerged?.sent.json, !base.isGlimpse, !autosave && !base.isOwn, request?.isOvertaken],
       [rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
