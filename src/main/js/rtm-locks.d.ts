@@ -1477,7 +1477,8 @@ export interface LockHandle<Value = any> {
    * Saves now, and keeps the lock. The user can go on editing meanwhile. Resolves to whether the edits made so far are stored: to false
    * after one failed attempt, a conflict or 30 seconds, or if the handle is waiting or idle. `error` then says why.
    *
-   * An owner's first call sends the value from `load` even if it is unchanged, so that she can accept a prefilled record.
+   * An owner's first call sends the value from `load` even if it is unchanged, so that she can accept a prefilled record. Without
+   * `load`, pass that record to `edit` first.
    */
   save(): Promise<boolean>;
   /**

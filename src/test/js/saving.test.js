@@ -837,10 +837,12 @@ test("nullVersion_ofABackendWithoutVersions_hidesNoSave", withBackend(async ({ a
   assert.deepEqual([stored, handle.state.unsaved, handle.state.error], [["", "one", "two"], false, undefined]);
 }));
 
-test("saveWithoutAChange_sendsNothing_ifTheValueWasNotLoaded", withBackend(async ({ open }) => {
+test("saveWithoutAChange_sendsAValueThatWasNotLoaded_onlyAfterAnEdit", withBackend(async ({ open }) => {
   const sent = [];
   const handle = await open({ load: undefined, preview: undefined, value: "stale", save: (_, { value }) => void sent.push(value) });
   assert.deepEqual([handle.status, await handle.save(), sent], ["held", true, []]);
+  handle.edit("stale");
+  assert.deepEqual([await handle.save(), sent], [true, ["stale"]]);
 }));
 
 for (const before of ["nothing", "aSave", "anEdit"]) {

@@ -7,7 +7,7 @@ export const PAGE_GLOBALS = ["fetch", "console", "sessionStorage", "setTimeout"]
 
 /** The first of each is the default. */
 const CHOICES = {
-  access: ["documentAt", "ownFunctions", "redirect", "response", "noVersions", "noLoad", "returnsErrors"],
+  access: ["documentAt", "ownFunctions", "redirect", "response", "noVersions", "noLoad", "returnsErrors", "returnsNothing"],
   report: [
     "edit",
     "editInPlace",
@@ -23,6 +23,7 @@ const CHOICES = {
   namesSaves: [false, true],
   isRecord: [false, true],
   isPrefilled: [false, false, true],
+  firstVersion: [1, 1, null],
   followsGuide: [false, true],
   autosave: [true, true, false],
   manual: [false, true],
@@ -90,16 +91,21 @@ function createBackend({ backend, isRecord, latencyMs, namesSaves }) {
   return row;
 }
 
-function ownAccess({ access }, row) {
-  const versionOf = ({ headers }) => (access === "noVersions" ? undefined : Number(headers.get("Document-Version")));
+function ownAccess({ access, firstVersion }, row) {
+  /** The app's versions count from its first, which is null for a document that does not exist yet. */
+  const offset = firstVersion === null ? 1 : 0;
+  const versionOf = ({ headers }) => (access === "noVersions" ? undefined : headers.get("Document-Version") - offset || null);
   async function load() {
     const response = await row.serve();
     return { value: JSON.parse(await response.text()), version: versionOf(response), saveId: response.headers.get("Save-Id") };
   }
   async function save(_, { value, version, saveId }) {
-    const response = await row.serve(JSON.stringify(value), access === "redirect" ? undefined : version, saveId);
+    const isChecked = access !== "redirect" && version !== undefined;
+    const response = await row.serve(JSON.stringify(value), isChecked ? Number(version) + offset : undefined, saveId);
+    if (access === "returnsNothing" && response.ok) return undefined;
     if (access === "returnsErrors" && !response.ok) return { errors: [response.status] };
     if (access === "redirect") return { ...response, redirected: response.ok, headers: new Map() };
+    if (access === "response" && response.ok) response.headers.set("Document-Version", `${versionOf(response)}`);
     if (access === "response" || ![200, 409].includes(response.status)) return response;
     return response.ok ? versionOf(response) : "conflict";
   }

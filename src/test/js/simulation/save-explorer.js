@@ -399,7 +399,7 @@ export function createExplorer(loadModule, app) {
         problem,
         settling,
       ],
-      [base.unmerged?.sent.json, !base.isGlimpse, !autosave && !base.isOwn, request?.isOvertaken],
+      [base.unmerged?.sent.json, !base.isGlimpse, !autosave && [!base.isOwn, !base.isPassedBack], request?.isOvertaken],
       [rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],

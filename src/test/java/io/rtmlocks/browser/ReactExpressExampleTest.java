@@ -113,6 +113,7 @@ class ReactExpressExampleTest {
                 keepsEachTextInItsDocument(carol);
                 editsAProduct(carol);
                 keepsSpaceAndFocus(carol);
+                keepsFocusAfterACancelledTakeOver(carol);
                 signsOutOfAllTabs(carol, alice);
                 signsOutDespiteAHangingBackend(signIn(window, "dave"));
             }
@@ -200,6 +201,21 @@ class ReactExpressExampleTest {
         page.keyboard().type(" wood");
 
         assertThat(description).hasText("made of oak wood");
+    }
+
+    /** The editor turns read-only for the last seconds of a notice. */
+    private void keepsFocusAfterACancelledTakeOver(Page page) throws Exception {
+        Locator description = page.locator(".tiptap");
+        try (FreezablePage rival = new FreezablePage(appUrl + "/#chair")) {
+            rival.awaitCondition("document.querySelector('[part~=take-over]')?.hidden === false");
+            rival.evaluate("document.querySelector('[part~=take-over]').click()");
+            page.waitForFunction("document.querySelector('.tiptap').contentEditable === 'false'");
+            rival.evaluate("document.querySelector('[part~=cancel-take-over]').click()");
+
+            assertThat(description).hasAttribute("contenteditable", "true");
+            page.keyboard().type(" only");
+            assertThat(description).hasText("made of oak wood only");
+        }
     }
 
     /** A sign-out just after typing saves the text without a question, and ends the other tab's editing. */
