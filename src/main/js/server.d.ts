@@ -107,8 +107,8 @@ export interface DocumentRouteOptions<Value = any> {
    */
   accept?(sent: any, save: { id: string; userId: string; stored: Value }): Value | Response | Promise<Value | Response>;
   /**
-   * Whether the value travels as JSON, as with the same option of `documentAt`. By default, it is plain text. A save rounds integers beyond
-   * 2^53 and decimals with more than 15 digits, so store those as strings.
+   * Whether the value travels as JSON, as with the same option of `documentAt`. By default, it is plain text. A save with an integer beyond
+   * 2^53, or a decimal that JavaScript would round, is refused with 422. Store such numbers as strings.
    */
   json?: boolean;
   /** The size of the largest save. A larger one gets the status 413. Defaults to 1,000,000. */

@@ -38,6 +38,12 @@ const isLargeInteger = (token) => /^-?\d+$/.test(token) && !Number.isSafeInteger
 /** @param {string} token */
 const isRounded = (token) => significantDigits(token) !== significantDigits(`${Number(token)}`);
 
+/** Whether `JSON.parse` may round a number of this JSON. @param {string} text */
+export const hasLongNumber = (text) =>
+  [...text.matchAll(new RegExp(SCALAR, "g"))].some(
+    ([token]) => !token.startsWith('"') && (isLargeInteger(token) || isRounded(token)),
+  );
+
 /**
  * The different numbers that JavaScript would read alike, by their key and that reading.
  * @param {string} text

@@ -4,6 +4,7 @@
  * succeeds only if that row is still the stored one.
  * @format
  */
+import { hasLongNumber } from "../handle/long-numbers.js";
 import { refuseUnknown, requireName } from "./arguments.js";
 import { VerificationError } from "./verification-error.js";
 /** @import { Backend, DocumentRoute, DocumentRouteOptions, DocumentRow } from "../server.js" */
@@ -113,6 +114,7 @@ export function createDocumentRoute(verifyTicket, options) {
     } catch {
       return refusal(400, "The body is not JSON.");
     }
+    if (json && hasLongNumber(text)) return refusal(422, "The record has a number that a save would round. Store it as a string.");
 
     const result = await update(id, fencingToken, async (stored) => {
       if (basedOn && basedOn !== `${stored.version}`) return refusal(409, "The document has changed.");
