@@ -30,21 +30,25 @@ const groupsOf = (sidebar, page) =>
     return heading ? `<details${isOpen ? " open" : ""}><summary>${escapeHtml(heading)}</summary>\n${list}</details>` : list;
   });
 
-/** @param {Page} page @param {Entry[]} sidebar */
-export function layOut(page, sidebar) {
+/**
+ * @param {Page} page
+ * @param {Entry[]} sidebar
+ * @param {string} [base] what its links are relative to, for a page that is served at other addresses. Such a page cannot link into itself
+ */
+export function layOut(page, sidebar, base) {
   const demo = "../".repeat(page.path.split("/").length);
   return `<!doctype html>
 <html lang="en" data-theme="auto">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escapeHtml(page.title)}</title>
+<title>${escapeHtml(page.title)}</title>${base ? `<base href="${base}">` : ""}
 <link rel="icon" href="${demo}favicon.svg" type="image/svg+xml">
 <link rel="stylesheet" href="${demo}css/colours.css">
 <link rel="stylesheet" href="${demo}css/base.css">
 <link rel="stylesheet" href="${demo}css/manual.css">
 <script type="module" src="${linkBetween(page.path, "page.js")}"></script>
 <header class="top">
-  <a class="skip button" href="#text">Skip to the text</a>
+  ${base ? "" : '<a class="skip button" href="#text">Skip to the text</a>'}
   <a class="brand" href="${demo}"><img src="${demo}favicon.svg" alt="" width="28" height="28"> rtm-locks</a>
   <form id="search" role="search">
     <input id="query" type="search" aria-label="Search the manual" placeholder="Search the manual" aria-keyshortcuts="/" autocomplete="off">

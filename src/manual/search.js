@@ -32,6 +32,10 @@ const SYNONYMS = {
   license: "licence", mutex: "lock", permission: "rights", ram: "memory", refresh: "reload", ssl: "TLS", steal: "take over",
   troubleshoot: "runbook", unlock: "release",
 };
+/** Common words that also name a call, a right or a field. They are in the index, but count only in a query that has no others. */
+const API_WORDS = ["get", "own", "since"];
+/** How much more a page counts if one of its headings has the whole query as a phrase, as `removeLock` has "remove a lock". */
+const PHRASE_WEIGHT = 2.5;
 /** How much two neighbouring words of the query count if they are also neighbours in a title, summary or heading. */
 const PAIR_BOOST = 0.5;
 /** How much a match counts if it is only a prefix or has a typing error. */
@@ -48,7 +52,8 @@ const EXACT_NAME = /^(?=\S+$).*(\w[._]\w|\p{Ll}\p{Lu})/u;
 
 const stem = (/** @type {string} */ word) => lunr.stemmer(new lunr.Token(word.toLowerCase())).toString();
 
-const isStopWord = (/** @type {string} */ word) => !lunr.stopWordFilter(new lunr.Token(word.toLowerCase()));
+const isStopWord = (/** @type {string} */ word) =>
+  !API_WORDS.includes(word.toLowerCase()) && !lunr.stopWordFilter(new lunr.Token(word.toLowerCase()));
 
 /** The terms of a text. A compound such as `take-over` or `keepSeconds` counts as a whole and as its parts. @param {string} text */
 const termsOf = (text) =>
@@ -60,6 +65,18 @@ const termsOf = (text) =>
 /** A term for every two neighbouring terms of a phrase, which tells "release a lock" from "make a release". @param {string} text */
 const pairsOf = (text) =>
   text.split(/[,.:;\n]/).map(termsOf).flatMap((terms) => terms.slice(1).map((term, i) => `+${terms[i]}+${term}`));
+
+/** Whether the query is several terms, which a section's heading has in the same order. @param {Passage} passage @param {string} query */
+function isPhraseIn({ title, heading }, query) {
+  const pairs = pairsOf(query);
+  return pairs.length > 0 && pairs.every((pair) => pairsOf(heading || title).includes(pair));
+}
+
+/** @param {string} query */
+function withoutApiWords(query) {
+  const rest = query.replace(WORD, (word) => (API_WORDS.includes(word.toLowerCase()) ? "" : word));
+  return termsOf(rest).length ? rest : query;
+}
 
 /**
  * All parts go into one field, because Lunr counts a word once for each field that has it, and would misjudge how rare it is.
@@ -138,8 +155,9 @@ export function createSearch({ passages, pageIndex, sectionIndex }) {
     }));
   }
 
-  return (query) => {
-    const isName = EXACT_NAME.test(query.trim());
+  return (typed) => {
+    const isName = EXACT_NAME.test(typed.trim());
+    const query = isName ? typed : withoutApiWords(typed);
     const [pageHits, sectionHits] = find(query, isName);
     return pageHits
       .map(({ ref: path, score, matchData }) => {
@@ -148,7 +166,8 @@ export function createSearch({ passages, pageIndex, sectionIndex }) {
         const weight = FOLDER_WEIGHTS.get(path.split("/")[0])?.[isName ? "name" : "question"] ?? 1;
         // A page that matches only by its summary is shown with its introduction.
         const shown = own.length ? own : [{ ref: passages.findIndex((passage) => passage.path === path), matchData }];
-        return { shown, rank: weight * (isName ? part : whole + SECTION_WEIGHT * part) };
+        const hasPhrase = own.some(({ ref }) => isPhraseIn(passages[Number(ref)], query));
+        return { shown, rank: (hasPhrase ? PHRASE_WEIGHT : 1) * weight * (isName ? part : whole + SECTION_WEIGHT * part) };
       })
       .sort((a, b) => b.rank - a.rank)
       .slice(0, PAGES_MAX)

@@ -32,6 +32,16 @@ const INDEX_PAGE = "README.md";
 const BOOKS = { [INDEX_PAGE]: "Manual", "protocol/README.md": "Protocol", "internals/README.md": "For contributors" };
 /** The list of entry points on this page continues the manual's sidebar. */
 const SDK_PAGE = "reference/sdk.md";
+/** A node serves this page at any address that it does not know, and replaces `{root}` with the relative path to the demo. */
+const NOT_FOUND = {
+  path: "not-found.html",
+  title: "Page not found",
+  html: `<h1>Page not found</h1>
+<p>There is no page at this address. Search the manual above, or go to its <a href="README.md">first page</a> or the
+<a href="../">demo</a>.</p>
+`,
+  sections: [],
+};
 
 const withoutAnchor = (/** @type {string} */ href) => href.replace(/#.*/, "");
 
@@ -104,6 +114,7 @@ export function createSite(repository) {
   // A node serves `x.md.html` as `x.md`.
   const texts = new Map([...moved, ...present].map(([path, html]) => [`${path}.html`, html]));
   texts.set("index.html", present.get(INDEX_PAGE) ?? "");
+  texts.set(NOT_FOUND.path, layOut(NOT_FOUND, [...books, ...contentsFor(NOT_FOUND)], "{root}manual/"));
   texts.set("search-index.json", JSON.stringify(createIndex(searchable)));
   return { texts, copies };
 }

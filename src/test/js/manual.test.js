@@ -274,6 +274,12 @@ test("query_hasNoSyntax", () => {
   for (const query of ["", " ", "the", "*", "text:^~+-", "constructor", "__proto__", "x".repeat(5000)]) assert.deepEqual(search(query), []);
 });
 
+test("commonWordOfTheApi_countsOnlyByItself", () => {
+  const { search } = siteWith("# A\n\n## One\n\nCall `getLock`.\n\n## Two\n\nA ticket.");
+  assert.deepEqual(search("get").map(({ href }) => href), ["guides/a.md#one"]);
+  assert.deepEqual(search("get a ticket").map(({ href }) => href), ["guides/a.md#two"]);
+});
+
 test("search_findsASynonym", () => {
   assert.deepEqual(siteWith("# A\n\nIt needs memory.").search("RAM").map(({ href }) => href), ["guides/a.md"]);
 });

@@ -44,6 +44,39 @@ class ManualTest {
     }
 
     @Test
+    void search_findsTheCallsOfTheApi() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/manual/");
+
+            page.locator("#query").fill("get");
+            assertThat(page.locator("#results")).containsText("getLock");
+            page.locator("#query").fill("remove a lock");
+            assertThat(page.locator("#results strong").first()).containsText("removeLock");
+            page.locator("#query").fill("remove a node");
+            assertThat(page.locator("#results strong").first()).containsText("Remove a node");
+        }
+    }
+
+    @Test
+    void inexactAddress_leadsToTheManual() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/manual");
+            assertThat(page).hasURL(pages.url("/manual/"));
+
+            for (String path : List.of("/developer.html", "/manual/tutorial", "/manual/guides/no/such-page.md")) {
+                assertThat(page.navigate(pages.url(path)).status()).isEqualTo(404);
+                assertThat(page.locator("h1")).hasText("Page not found");
+                assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+                page.locator("#query").fill("backup");
+                assertThat(page.locator("#results mark").first()).isVisible();
+                page.keyboard().press("Escape");
+                page.getByText("first page").click();
+                assertThat(page).hasURL(pages.url("/manual/README.md"));
+            }
+        }
+    }
+
+    @Test
     void oldAddress_leadsToTheNewPlaceOfItsSection() throws IOException {
         try (DemoPages pages = new DemoPages()) {
             Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/manual/tutorial.md");

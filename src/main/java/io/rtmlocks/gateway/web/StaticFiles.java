@@ -43,6 +43,8 @@ public final class StaticFiles {
             "default-src 'self'; connect-src 'self' ws: wss: http: https:; frame-ancestors 'none'";
 
     private static final String DEMO_ROOT = "/web-demo";
+    private static final String MANUAL = "/manual";
+    private static final String NOT_FOUND_PAGE = DEMO_ROOT + MANUAL + "/not-found.html";
 
     /**
      * Lets browsers use a cached SDK while they revalidate it, so that a reload does not wait. A page may therefore get files of two
@@ -104,7 +106,7 @@ public final class StaticFiles {
                 .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isServing));
         if (nodesJson != null) {
             files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
-            readRoute(router, "/*").handler(routing -> serve(routing, DEMO_ROOT));
+            readRoute(router, "/*").handler(this::serveDemo).failureHandler(this::explainNotFound);
         }
         return router;
     }
@@ -139,6 +141,34 @@ public final class StaticFiles {
     private static void allowAnyOrigin(RoutingContext routing) {
         routing.response().putHeader(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, "*");
         routing.next();
+    }
+
+    private void serveDemo(RoutingContext routing) {
+        if (routing.normalizedPath().equals(MANUAL)) {
+            // The location is relative, because a proxy may add a path.
+            routing.redirect("manual/");
+        } else {
+            serve(routing, DEMO_ROOT);
+        }
+    }
+
+    /** Gives a browser that asks for an unknown page the manual's search and contents. */
+    private void explainNotFound(RoutingContext routing) {
+        String accepted = routing.request().getHeader(HttpHeaders.ACCEPT);
+        boolean wantsPage = accepted != null && accepted.contains("text/html");
+        if (routing.statusCode() != HttpURLConnection.HTTP_NOT_FOUND || !wantsPage) {
+            routing.next();
+            return;
+        }
+        long slashes = routing.request().path().chars().filter(c -> c == '/').count();
+        String root = "../".repeat((int) Math.max(0, slashes - 1));
+        content(routing.vertx(), NOT_FOUND_PAGE)
+                .map(page -> page.orElseThrow().content.toString().replace("{root}", root))
+                .onSuccess(html -> routing.response()
+                        .setStatusCode(HttpURLConnection.HTTP_NOT_FOUND)
+                        .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("html"))
+                        .end(html))
+                .onFailure(e -> routing.next());
     }
 
     private void serve(RoutingContext routing, String root) {
