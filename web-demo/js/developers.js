@@ -24,6 +24,8 @@ const MORE_NAMES = ["dave", "erin", "frank", "grace", "heidi", "ivan", "judy"];
 const USERS_MAX = 10;
 const DRAW_EVERY_MS = 200;
 const LATE_MS = 2000;
+/** The buttons that make a person act. The plain one only shows code. */
+const CONTROLS = "#users button:not(.plain), #paper button";
 
 const byId = (id) => document.getElementById(id);
 const { touring, channel, names, ttl, pace, problem } = readParameters(
@@ -171,5 +173,6 @@ await start();
 if (touring && observer) {
   const element = (name) => panes.get(name)?.element ?? byId(name) ?? document.querySelector(`[data-key="${name}"]`);
   const user = (name) => users.find((each) => each.name === name);
-  await createTour(byId("tour"), { user, element, paper, nodes }, { pace, after: byId("take-tour") }).start();
+  const options = { pace, after: byId("take-tour"), controls: CONTROLS, ttlMs: 1000 * (view.lock(DOCUMENT)?.ttl ?? page.ttl()) };
+  await createTour(byId("tour"), { user, element, paper, nodes }, options).start();
 }

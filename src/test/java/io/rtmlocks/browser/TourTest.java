@@ -36,6 +36,39 @@ class TourTest {
     }
 
     @Test
+    void tour_stopsAndSaysSo_whenTheVisitorActsForAPerson() {
+        try (DemoPages pages = new DemoPages()) {
+            DemoPage demo =
+                    pages.openDemoAt(pages.newWindow(new NewContextOptions()), "/developers.html?tour=1&pace=100");
+            Locator tour = demo.page().locator("#tour");
+            demo.click("bob", "Code of bob's calls");
+            assertThat(tour).containsText("1 of 6");
+
+            demo.click("bob", "Acquire");
+
+            assertThat(tour).containsText("You have taken over");
+            demo.expectText("bob", "Holds document");
+            tour.getByText("Start again").click();
+            assertThat(tour).containsText("1 of 6");
+        }
+    }
+
+    @Test
+    void tour_givesUp_ifAnotherWindowHasItsLock() {
+        try (DemoPages pages = new DemoPages("lock.ttlMinSeconds", "2")) {
+            DemoPage other = pages.openDemo("dave");
+            other.click("dave", "Acquire");
+            other.expectText("dave", "Holds document");
+
+            Page page = pages.openPage(
+                    pages.newWindow(new NewContextOptions()),
+                    "/developers.html?tour=1&pace=0&channel=" + pages.channel());
+
+            assertThat(page.locator("#tour")).containsText("The tour cannot go on");
+        }
+    }
+
+    @Test
     void tour_coversNothing_andEndsOnRequest() {
         try (DemoPages pages = new DemoPages()) {
             DemoPage demo =
