@@ -20,7 +20,7 @@ const BAR = { takeOver: 5, label: "Minutes" };
 export function createDocumentWindow(user, changed) {
   /** @type {HTMLTextAreaElement} */
   const input = el("textarea", { rows: 5, maxLength: 1000, spellcheck: false, oninput: () => text.handle?.edit(input.value) });
-  const text = new SharedText(user, "minutes", { firstText: FIRST_TEXT, changed });
+  const text = new SharedText(user, "minutes", { firstText: FIRST_TEXT, outlastsReload: true, changed });
   const box = createFlaggedBox("Minutes", input);
   const bar = el("div");
   const leave = el("button", { type: "button", onclick: onLeave });
@@ -48,8 +48,7 @@ export function createDocumentWindow(user, changed) {
       frame.update();
       box.show(user, text.isMine, text.lock);
       input.readOnly = !state?.editable;
-      const shown = (text.isMine || state?.unsaved ? state?.value : text.stored?.value) ?? FIRST_TEXT;
-      if (input.value !== shown) input.value = shown;
+      if (input.value !== text.value) input.value = text.value;
       setText(leave, state?.status === "waiting" ? "Leave the line" : "Done");
       leave.className = text.isMine ? "own" : "";
       leave.disabled = user.state !== "online" || state?.status === "idle";

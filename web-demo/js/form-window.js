@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import { el, setText } from "./dom.js";
+import { el, keyed, setText } from "./dom.js";
 import { SharedText } from "./shared-text.js";
 import { createFlaggedBox, createWindow } from "./window.js";
 import { offlineText } from "./words.js";
+/** @import { Draft } from "../sdk/rtm-locks.js" */
 /** @import { User } from "./user.js" */
 /** @import { PersonWindow } from "./window.js" */
 
@@ -11,15 +12,26 @@ const LABELS = ["Event", "Place", "Menu"];
 /** @typedef {ReturnType<typeof createField>} Field */
 
 /**
- * One person's view of the form. Each field is locked while it has the focus.
+ * One person's view of the form. A field is locked while the person is in it. Each window stands for a computer with a focus of its own,
+ * so the person stays in the field while the visitor tries another person's form, or another window of the browser.
  * @param {User} user
  * @param {() => void} changed
  * @returns {PersonWindow & { fields: Field[] }}
  */
 export function createFormWindow(user, changed) {
   const hint = el("p.hint");
-  const fields = LABELS.map((label) => createField(user, label, changed));
+  const focusWindow = () => frame.element.focus({ preventScroll: true });
+  const fields = LABELS.map((label) => createField(user, label, focusWindow, changed));
   const frame = createWindow(user, `${user.name}’s form`, ...fields.map(({ element }) => element), hint);
+  frame.element.tabIndex = -1;
+
+  document.addEventListener("focusout", ({ target, relatedTarget }) => {
+    const isInOtherBrowserWindow = target === document.activeElement;
+    const isInOtherForm = frame.element.parentElement?.contains(relatedTarget) && !frame.element.contains(relatedTarget);
+    if (isInOtherBrowserWindow || isInOtherForm) return;
+    for (const field of fields) if (field.input !== relatedTarget) field.leave();
+  });
+
   return {
     element: frame.element,
     fields,
@@ -31,29 +43,59 @@ export function createFormWindow(user, changed) {
   };
 }
 
-/** @param {User} user @param {string} label @param {() => void} changed */
-function createField(user, label, changed) {
+/** @param {User} user @param {string} label @param {() => void} focusWindow @param {() => void} changed */
+function createField(user, label, focusWindow, changed) {
+  let isEntered = false;
   /** @type {HTMLInputElement} */
   const input = el("input", {
     maxLength: 60,
     autocomplete: "off",
     spellcheck: false,
-    onfocus: () => input.readOnly || text.handle?.acquire(),
+    onfocus() {
+      isEntered = true;
+      if (!input.readOnly) text.handle?.acquire();
+    },
     oninput: () => text.handle?.edit(input.value),
-    onblur: () => text.handle?.release(),
+    onkeydown: (/** @type {KeyboardEvent} */ { key, isComposing }) => key === "Enter" && !isComposing && focusWindow(),
   });
-  const text = new SharedText(user, label.toLowerCase(), { changed, terms: { wait: false } });
+  const text = new SharedText(user, label.toLowerCase(), { changed });
   const box = createFlaggedBox(label, input);
+  const drafts = el("div", { "aria-live": "polite" });
+
+  /** @param {Draft} draft */
+  function createDraft({ value, discard }) {
+    const restore = () => {
+      input.focus();
+      text.handle?.replace(value);
+    };
+    const drop = () => {
+      focusWindow();
+      discard();
+    };
+    return el("p.draft", {},
+      el("span", {}, "Not saved: ", el("bdi", {}, value || "(empty)")),
+      el("button.restore", { type: "button", onclick: restore }, "Restore"),
+      el("button", { type: "button", onclick: drop }, "Discard"));
+  }
+
   return {
-    element: box.element,
+    element: el("div", {}, box.element, drafts),
     label,
     input,
     text,
+    /** Whether the visitor has put the person into this field. */
+    isEntered: () => isEntered,
+    leave() {
+      if (isEntered) text.handle?.release();
+      isEntered = false;
+    },
     update() {
       box.show(user, text.isMine, text.lock);
       input.readOnly = text.isTaken || (user.state !== "online" && !text.isMine);
-      const stored = text.stored?.value ?? "";
-      if (!text.isMine && !text.handle?.state.unsaved && input.value !== stored) input.value = stored;
+      if (input.value !== text.value) input.value = text.value;
+      const byValue = new Map(text.handle?.state.drafts.map((draft) => [draft.value, draft]));
+      keyed(drafts, [...byValue.keys()], (value) => createDraft(byValue.get(value)));
+      for (const button of drafts.querySelectorAll(".restore")) button.disabled = input.readOnly;
     },
   };
 }
@@ -62,8 +104,11 @@ function createField(user, label, changed) {
 function hintText(user, fields) {
   if (user.isClosed) return "This window is closed.";
   const mine = fields.find(({ text }) => text.isMine);
-  if (user.state === "unplugged") return offlineText(Boolean(mine));
-  const focused = fields.find(({ input }) => input === document.activeElement);
-  if (focused?.text.isTaken) return `${focused.text.lock?.owner} is in this field. Try another one.`;
-  return mine ? `Only you can change ${mine.label}.` : "Click a free field and type.";
+  const unsaved = fields.find(({ text }) => text.handle?.state.unsaved);
+  const warning = unsaved ? `${unsaved.label} is not saved yet.` : "";
+  if (user.state === "unplugged") return `${offlineText(Boolean(mine))} ${warning}`;
+  const entered = fields.find(({ isEntered }) => isEntered());
+  if (entered?.text.isTaken) return `${entered.text.lock?.owner} is in this field. ${warning || "Try another one."}`;
+  if (!mine) return "Click a free field and type.";
+  return mine === entered ? `${mine.label} is yours. Press Enter to leave it.` : `Only you can change ${mine.label}.`;
 }

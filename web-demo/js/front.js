@@ -5,8 +5,9 @@ import { setText } from "./dom.js";
 import { createFormWindow } from "./form-window.js";
 import { findNodes } from "./nodes.js";
 import { createNotice } from "./notice.js";
+import { hasParameters } from "./parameters.js";
 import { showSamples } from "./samples.js";
-import { SEATS_CHANNEL, SEAT_TERMS, createSeats } from "./seats.js";
+import { SEAT_OPTIONS, createSeats } from "./seats.js";
 import { followTexts } from "./shared-text.js";
 import { createTheme } from "./theme.js";
 import { startTypists } from "./typists.js";
@@ -62,19 +63,19 @@ function showPhone([host]) {
 }
 
 /**
- * The people of this page: those that its address names behind the #, for a second window beside the first; on a phone only one.
+ * The people of this page: in a second window, those of `MORE_PEOPLE` that its address lists after the #; on a phone only one.
  * @param {Nodes} nodes
  * @returns {string[]}
  */
 function namesOf({ hosts }) {
-  const named = [...new Set(decodeURIComponent(location.hash.slice(1)).split(","))].filter(Boolean).slice(0, PEOPLE.length);
+  const named = MORE_PEOPLE.filter((name) => location.hash.slice(1).split(",").includes(name)).slice(0, PEOPLE.length);
   if (named.length) return named;
   return hosts.includes(location.hostname) ? [PHONE_PEOPLE[Math.floor(Math.random() * PHONE_PEOPLE.length)]] : PEOPLE;
 }
 
 /** @param {string} name @param {string[]} urls */
 function addPerson(name, urls) {
-  const user = new User({ name, urls, channel: SEATS_CHANNEL, terms: SEAT_TERMS, withWaiters: true, withHandle: true, changed: drawSoon });
+  const user = new User({ name, urls, ...SEAT_OPTIONS, withHandle: true, changed: drawSoon });
   const scenes = { form: createFormWindow(user, drawSoon), document: createDocumentWindow(user, drawSoon), seats: seats.add(user) };
   followTexts(user, onRefused);
   for (const [id, each] of Object.entries(scenes)) {
@@ -87,7 +88,7 @@ function addPerson(name, urls) {
 
 /** Gives a visitor something to watch: all but the first person type in the form, and the second waits for the first one's document. */
 function bringToLife(/** @type {ReturnType<typeof addPerson>[]} */ [first, ...others]) {
-  startTypists(others.map(({ user, form }) => ({ user, ...form })), /** @type {HTMLButtonElement} */ (byId("typists")));
+  startTypists(others.map(({ user, form }) => ({ user, fields: form.fields })), /** @type {HTMLButtonElement} */ (byId("typists")));
   first.document.text.handle?.acquire().then(() => others[0].document.text.handle?.acquire());
 }
 
@@ -117,6 +118,5 @@ async function start() {
   document.documentElement.dataset.ready = "true";
 }
 
-// Parameters belong to the page for developers.
-if (location.search) location.replace(`developers.html${location.search}`);
+if (hasParameters(location.search)) location.replace(`developers.html${location.search}`);
 else await start();

@@ -5,6 +5,10 @@ const NAME_BYTES_MAX = 256;
 const WHAT_IS_LEGAL = `1 to ${NAME_BYTES_MAX} bytes of text with no control characters and no leading _`;
 const isLegal = (name) => LEGAL.test(name) && new TextEncoder().encode(name).length <= NAME_BYTES_MAX;
 const USERS = ["alice", "bob", "carol"];
+const PARAMETERS = ["tour", "channel", "users", "ttl", "pace"];
+
+/** Whether an address has a parameter of the page for developers. */
+export const hasParameters = (search) => PARAMETERS.some((name) => new URLSearchParams(search).has(name));
 
 /**
  * Reads the parameters in the address of the page. `problem` explains an invalid one; "" for none. `madeUp` is the channel of a tour: it

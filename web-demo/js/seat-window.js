@@ -17,11 +17,12 @@ const TAKE_OVER = { noticeSeconds: 5, reason: "I need it now." };
 export function createSeatWindow(user, view, seatNames, sofa) {
   const close = el("button.close", { type: "button", onclick: onClose }, "Close window");
   const status = el("p.standing", { role: "status" });
+  const refusal = el("p.refusal", { role: "status" });
   const requests = el("ul.requests", { "aria-live": "polite" });
   const places = new Map([...seatNames.map((name) => [name, 1]), [sofa.lockName, sofa.maxHolders]]);
   const seats = new Map([...places].map(([name, count]) => [name, createSeat(name, count, () => clickSeat(user, name))]));
   const hall = el("div.seats", {}, ...[...seats.values()].map((seat) => seat.element));
-  const frame = createWindow(user, user.name, hall, status, requests, close);
+  const frame = createWindow(user, user.name, hall, status, refusal, requests, close);
 
   function onClose() {
     user.close();
@@ -35,7 +36,8 @@ export function createSeatWindow(user, view, seatNames, sofa) {
       frame.update();
       close.hidden = user.isClosed;
       setText(status, statusText(user));
-      showRequests(requests, user, (name) => seats.get(name)?.element.focus());
+      setText(refusal, refusalText(user));
+      showRequests(requests, user, sofa.lockName, (name) => seats.get(name)?.element.focus());
       for (const [name, seat] of seats) seat.update(view.lock(name), user, view.hasSnapshot);
     },
   };
@@ -75,15 +77,16 @@ function createSeat(name, places, onclick) {
 
 /**
  * What this person can ask of others, and what others ask of this person. `leaveTo(name)` moves the focus to a seat, because the button
- * that gives it away disappears.
+ * that gives it away disappears. `sharedName` is the seat that cannot be taken over, because a take-over makes a single owner.
  */
-function showRequests(list, user, leaveTo) {
+function showRequests(list, user, sharedName, leaveTo) {
   const button = (label, onclick) => el("button", { type: "button", onclick }, label);
   const rows = new Map();
   for (const [name, { position, isTakeOver }] of user.places) {
     if (!position || isTakeOver) continue;
     const ask = () => button(`May I have ${name}?`, () => user.ask(name, "May I?"));
-    rows.set(name, () => [ask(), " ", button(`Take ${name} over`, () => leaveTo(name) ?? user.takeOver(name, TAKE_OVER))]);
+    const takeOver = () => button(`Take ${name} over`, () => leaveTo(name) ?? user.takeOver(name, TAKE_OVER));
+    rows.set(name, () => (name === sharedName ? [ask()] : [ask(), " ", takeOver()]));
   }
   for (const [name, { revokedBy, reason, endsAt }] of user.endings) {
     const text = () => [el("bdi", {}, revokedBy), ` takes ${name} over at ${clock(endsAt)}: `, el("bdi", {}, reason)];
@@ -100,15 +103,18 @@ function showRequests(list, user, leaveTo) {
 
 function statusText(user) {
   const { state, grants, places, keptUntil } = user;
-  if (state === "closed") {
-    const kept = user.locksLeft().map((name) => ` ${name} is kept until ${clock(keptUntil.get(name))}.`);
-    return `This window is closed. Its seats go to the next in line.${kept.join("")}`;
-  }
-  if (state === "unplugged") return offlineText(grants.size > 0);
+  const kept = user.locksLeft().map((name) => ` ${name} is kept until ${clock(keptUntil.get(name))}.`).join("");
+  if (state === "closed") return `This window is closed. Its seats go to the next in line.${kept}`;
+  if (state === "unplugged") return kept ? `No network.${kept}` : offlineText(grants.size > 0);
   if (state !== "online") return state === "opening" ? "Opening …" : "The service did not answer.";
   const waits = [...places].map(([name, place]) => waitText(name, place));
   const has = grants.size ? [`${listText([...grants.keys()])} ${grants.size > 1 ? "are" : "is"} yours`] : [];
-  return has.concat(waits).join("; ") || "No seat yet. Click one.";
+  return has.concat(waits).join("; ") || kept || "No seat yet. Click one.";
+}
+
+/** Why the person's latest call has failed, if it has. */
+function refusalText({ calls: [latest], isClosed }) {
+  return latest?.refused && !isClosed ? `The request for ${latest.lockName} failed: ${latest.refused}` : "";
 }
 
 function waitText(name, { position, expectedAt, hasAsked }) {

@@ -6,14 +6,20 @@ import { createSeatWindow } from "./seat-window.js";
 import { seatText } from "./words.js";
 /** @import { User } from "./user.js" */
 
+const CHANNEL = "seats";
 const SEATS = ["A1", "A2", "A3", "B1", "B2", "B3"];
 const WANTED = "B2";
 const SOFA = { lockName: "Sofa", maxHolders: 2 };
 const BOX = "Box";
 const SEATED_MS = 2000;
 
-export const SEATS_CHANNEL = "seats";
-export const SEAT_TERMS = { [SOFA.lockName]: { mode: "shared" }, [BOX]: { keepSeconds: 60 } };
+/** The options of a `User` who picks seats. Any request can create the sofa's lock, so each one states its limit. */
+export const SEAT_OPTIONS = {
+  channel: CHANNEL,
+  terms: { [SOFA.lockName]: { mode: "shared", maxHolders: SOFA.maxHolders }, [BOX]: { keepSeconds: 60 } },
+  withWaiters: true,
+  reclaims: true,
+};
 
 /**
  * The scene in which people want the same seats. Each seat is a lock.
@@ -40,8 +46,7 @@ export function createSeats(story, everybody, changed) {
         changed();
       };
       const onList = (/** @type {object[]} */ locks) => view.onList(locks, Date.now());
-      const rtm = await observe(urls, SEATS_CHANNEL, { onLock, onList, onLink });
-      await rtm.lock.setLock({ channel: SEATS_CHANNEL, ifExists: "update", ...SOFA });
+      await observe(urls, CHANNEL, { onLock, onList, onLink });
     },
     update: () => setText(story, seatText(view.lock(WANTED) ?? { lockName: WANTED }, view.hasSnapshot)),
   };

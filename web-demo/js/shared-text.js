@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** @import RTM, { Grant, HandleOptions, LockHandle, LockRef, OwnerState } from "../sdk/rtm-locks.js" */
+/** @import RTM, { Grant, LockHandle, LockRef, OwnerState } from "../sdk/rtm-locks.js" */
 /** @import { User } from "./user.js" */
 
 const CHANNEL = "demo-texts";
@@ -20,17 +20,19 @@ export class SharedText {
   lock;
   /** Undefined until somebody has written it. @type {{ value: string, updated: number } | undefined} */
   stored;
+  #firstText;
 
   /**
    * @param {User} user
    * @param {string} lockName
    * @param {object} options
-   * @param {string} [options.firstText] what the handle loads until somebody has written a text. Without it, the handle loads nothing.
+   * @param {string} [options.firstText] the text until somebody has written one
+   * @param {boolean} [options.outlastsReload] whether the person keeps the lock, or the place in line, when the window is opened again
    * @param {() => void} options.changed
-   * @param {Partial<HandleOptions>} [options.terms] further options of the handle
    */
-  constructor(user, lockName, { firstText, changed, terms = {} }) {
+  constructor(user, lockName, { firstText = "", outlastsReload = false, changed }) {
     const lock = { channel: CHANNEL, lockName };
+    this.#firstText = firstText;
     user.onTab((/** @type {Tab | undefined} */ tab) => {
       this.handle = this.lock = undefined;
       if (!tab) return;
@@ -42,12 +44,11 @@ export class SharedText {
         const { metadata } = await rtm.storage.getChannelMetadata({ channel: CHANNEL });
         return { value: metadata[lockName]?.value ?? firstText };
       };
-      const options = { ...lock, ...terms, manual: true, load: firstText ? load : undefined, save, saveAfterMs: 0 };
-      const handle = (this.handle = lockHandle(rtm, options));
+      const options = () => ({ ...lock, manual: true, value: this.#storedValue, load, save, saveAfterMs: 0 });
+      const handle = (this.handle = lockHandle(rtm, options()));
       handle.subscribe(changed);
-      // After a reload, the person carries on with a text that people wait for, and lets go of any other.
       if ([...held, ...waiting].some((each) => each.channel === CHANNEL && each.lockName === lockName)) {
-        handle.acquire().then(() => terms.wait === false && handle.release());
+        handle.acquire().then(() => outlastsReload || handle.release());
       }
       rtm.lock.owner({ ...lock, withQueue: true }).subscribe((state) => {
         this.lock = state;
@@ -55,9 +56,19 @@ export class SharedText {
       });
       rtm.addEventListener("storage", ({ metadata }) => {
         this.stored = metadata[lockName];
+        handle.update(options());
         changed();
       });
     });
+  }
+
+  get #storedValue() {
+    return this.stored?.value ?? this.#firstText;
+  }
+
+  /** What the person sees: their own edits while these are unsaved, and otherwise the stored text. @returns {string} */
+  get value() {
+    return this.handle?.state.value ?? this.#storedValue;
   }
 
   /** Whether this page has the lock. */

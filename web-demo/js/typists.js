@@ -18,7 +18,7 @@ const LOOK_MS = 200;
 /** How long a typist leaves alone what a visitor has written. */
 const RESPECT_MS = 60_000;
 
-/** @typedef {{ user: User, element: HTMLElement, fields: Field[] }} Typist */
+/** @typedef {{ user: User, fields: Field[] }} Typist */
 
 const pause = (/** @type {number} */ ms) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -41,9 +41,9 @@ export function startTypists(typists, button) {
 }
 
 /** @param {Typist} typist @param {number} first the index of the first field @param {() => boolean} isOn */
-async function keepTyping({ user, element, fields }, first, isOn) {
+async function keepTyping({ user, fields }, first, isOn) {
   // The visitor takes a person's place by entering a field in that window.
-  const mayType = () => isOn() && !element.querySelector("input:focus");
+  const mayType = () => isOn() && !fields.some(({ isEntered }) => isEntered());
   for (let i = first; ; i++) {
     const field = fields[i % fields.length];
     if (mayType() && user.state === "online" && isOpen(field)) await fillIn(field, user, mayType);
@@ -58,21 +58,20 @@ function isOpen({ label, text: { lock, isTaken, stored } }) {
 }
 
 /** @param {Field} field @param {User} user @param {() => boolean} mayType */
-async function fillIn({ label, input, text }, user, mayType) {
+async function fillIn({ label, text, isEntered }, user, mayType) {
   const { handle } = text;
   const phrases = PHRASES[label];
-  const phrase = phrases[(phrases.indexOf(input.value) + 1) % phrases.length];
+  const phrase = phrases[(phrases.indexOf(text.value) + 1) % phrases.length];
   const goesOn = () => mayType() && text.isMine;
   // Not awaited: the promises of a window that is closed never settle.
   handle?.acquire();
   while (text.handle === handle && handle?.status === "pending") await pause(KEY_MS);
   for (let length = 1; length <= phrase.length && goesOn(); length++) {
-    input.value = phrase.slice(0, length);
-    handle?.edit(input.value);
+    handle?.edit(phrase.slice(0, length));
     await pause(KEY_MS * (0.5 + Math.random()));
   }
   // Without network, the person stays in the field, so that the visitor sees what becomes of its lock.
   const until = Date.now() + READ_MS * (0.5 + Math.random());
   while (goesOn() && (Date.now() < until || user.state === "unplugged")) await pause(LOOK_MS);
-  if (input !== document.activeElement) text.handle?.release();
+  if (!isEntered()) text.handle?.release();
 }

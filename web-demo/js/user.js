@@ -9,6 +9,8 @@ const FRAMES_PER_CALL_MAX = 30;
 const TOKENS_KEPT = 5;
 const OWN_CLOCK = /"(event|op)":"heartbeat"/;
 const UNAVAILABLE = -14009;
+/** A grant that ends with one of these causes leaves a lock with `keepSeconds` kept for its user. */
+const STILL_KEPT = ["PAGE_HIDDEN", "UNCERTAIN", "EXPIRED", "SESSION_LOST"];
 let callsMade = 0;
 
 /** One user of the page: a tab with a session, its locks and queue places, its calls and events. */
@@ -20,6 +22,7 @@ export class User {
   #terms;
   #withWaiters;
   #withHandle;
+  #reclaims;
   /** @type {((tab: object | undefined) => void)[]} */
   #tabListeners = [];
   #changed;
@@ -27,16 +30,17 @@ export class User {
 
   /**
    * `urls`: of the nodes. `terms`: lock name -> how it wants the lock, as in `acquireLock`. `withWaiters`: whether it learns who waits for
-   * its locks. `withHandle`: whether its tab loads `lockHandle`. `changed` is called after every change, `framed(user, direction, text)`
-   * for every frame.
+   * its locks. `withHandle`: whether its tab loads `lockHandle`. `reclaims`: whether it asks again, after an outage, for the locks that
+   * may still be its own. `changed` is called after every change, `framed(user, direction, text)` for every frame.
    */
-  constructor({ name, urls, channel, terms = {}, withWaiters, withHandle, changed, framed = () => {} }) {
+  constructor({ name, urls, channel, terms = {}, withWaiters, withHandle, reclaims, changed, framed = () => {} }) {
     this.name = name;
     this.#urls = urls;
     this.#channel = channel;
     this.#terms = terms;
     this.#withWaiters = withWaiters;
     this.#withHandle = withHandle;
+    this.#reclaims = reclaims;
     this.#changed = changed;
     this.#framed = framed;
     this.state = "closed";
@@ -47,7 +51,7 @@ export class User {
     this.calls = [];
     /** Lock name -> all fencing tokens of this user, the latest first. */
     this.tokens = new Map();
-    /** Lock name -> until when the lock is this user's, also with the tab closed. */
+    /** Lock name -> until when the lock is this user's, also while the tab is closed or offline. */
     this.keptUntil = new Map();
     this.#forget();
   }
@@ -115,9 +119,9 @@ export class User {
     if (errorCode && errorCode !== UNAVAILABLE) this.refusal = { method: "login", refused: reason, errorCode };
   }
 
-  /** The locks that are kept for this user. */
+  /** The locks that are kept for this user, who has no grant for them. */
   locksLeft() {
-    return [...this.keptUntil.keys()].filter((lockName) => this.keptUntil.get(lockName) > Date.now());
+    return [...this.keptUntil.keys()].filter((lockName) => this.keptUntil.get(lockName) > Date.now() && !this.grants.has(lockName));
   }
 
   /** What closing the tab does: the SDK closes the connection with code 4001. */
@@ -173,6 +177,8 @@ export class User {
       if (grant.keptMs) this.keptUntil.set(lockName, Date.now() + grant.keptMs);
       this.#keepToken(lockName, grant.fencingToken);
       grant.signal.addEventListener("abort", () => this.#drop(lockName, grant));
+    } else {
+      this.keptUntil.delete(lockName);
     }
     this.#changed();
     return grant;
@@ -241,7 +247,7 @@ export class User {
       this.grants.delete(lockName);
       this.waiters.delete(lockName);
       this.endings.delete(lockName);
-      if (cause !== "PAGE_HIDDEN") this.keptUntil.delete(lockName);
+      if (!STILL_KEPT.includes(cause)) this.keptUntil.delete(lockName);
     }
     if (cause === "UNCERTAIN") this.doubts.add(lockName);
     this.#changed();
@@ -250,7 +256,7 @@ export class User {
   /** Calls the SDK, and records the code of the call, its frames and its result. */
   async #call(api, method, options) {
     const where = { channel: this.#channel, channelType: 1, ...options };
-    const call = { number: ++callsMade, code: callText(api, method, where), method, frames: [], user: this };
+    const call = { number: ++callsMade, code: callText(api, method, where), method, lockName: options.lockName, frames: [], user: this };
     this.calls.unshift(call);
     this.calls.length = Math.min(this.calls.length, CALLS_KEPT);
     this.#changed();
@@ -313,6 +319,10 @@ export class User {
 
   #onLinkState(state) {
     this.linkState = state;
+    const isBack = state === "CONNECTED" && this.#tab;
+    if (isBack && this.#reclaims) {
+      for (const lockName of new Set([...this.doubts, ...this.locksLeft()])) this.acquire(lockName, { create: true });
+    }
     this.#changed();
   }
 

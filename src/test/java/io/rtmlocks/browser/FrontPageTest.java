@@ -69,6 +69,93 @@ class FrontPageTest {
         }
     }
 
+    /** Alice types in Place, loses her network, and types on until her page gives the lock up. */
+    private static void typeThroughAnOutage(Page page) {
+        Locator alice = window(page, "Alice’s form");
+        alice.getByLabel("Place").fill("Room 1");
+        assertThat(window(page, "Bob’s form").getByLabel("Place")).hasValue("Room 1");
+        alice.getByText("Cut network").click();
+        page.keyboard().type("234 upstairs");
+        assertThat(alice)
+                .containsText("No network and no lock, so nothing can be overwritten. Place is not saved yet.");
+        assertThat(alice.getByLabel("Place")).hasValue("Room 1234 upstairs");
+    }
+
+    @Test
+    void textTypedWithoutNetwork_isSavedInFullAfterTheReconnect() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = open(pages, ReducedMotion.REDUCE);
+            typeThroughAnOutage(page);
+
+            window(page, "Alice’s form").locator(".plug").click();
+
+            assertThat(window(page, "Bob’s form").getByLabel("Place")).hasValue("Room 1234 upstairs");
+            assertThat(page.locator(".draft")).hasCount(0);
+        }
+    }
+
+    @Test
+    void textTypedWithoutNetwork_becomesADraft_ifSomebodyElseHasWritten() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = open(pages, ReducedMotion.REDUCE);
+            Locator alice = window(page, "Alice’s form");
+            Locator bobsField = window(page, "Bob’s form").getByLabel("Place");
+            typeThroughAnOutage(page);
+            bobsField.fill("Garden");
+            assertThat(window(page, "Carol’s form").getByLabel("Place")).hasValue("Garden");
+
+            alice.locator(".plug").click();
+            assertThat(alice).containsText("Bob is in this field. Place is not saved yet.");
+            bobsField.press("Enter");
+
+            assertThat(alice).containsText("Not saved: Room 1234 upstairs");
+            assertThat(alice.getByLabel("Place")).hasValue("Garden");
+            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+            alice.getByText("Restore").click();
+            assertThat(bobsField).hasValue("Room 1234 upstairs");
+            assertThat(page.locator(".draft")).hasCount(0);
+        }
+    }
+
+    @Test
+    void field_staysLocked_whileTheVisitorTriesItInAnotherPersonsWindow() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = open(pages, ReducedMotion.REDUCE);
+            Locator alice = window(page, "Alice’s form");
+            Locator bob = window(page, "Bob’s form");
+            alice.getByLabel("Place").fill("Here");
+            assertThat(bob.getByLabel("Place Alice")).hasValue("Here");
+
+            bob.getByLabel("Place").click();
+            page.keyboard().type("not here");
+
+            assertThat(bob).containsText("Alice is in this field. Try another one.");
+            bob.getByText("Menu").click();
+            page.keyboard().type("Soup");
+            assertThat(alice.getByLabel("Menu Bob")).hasValue("Soup");
+            assertThat(bob.getByLabel("Place Alice")).hasValue("Here");
+
+            page.locator("h1").click();
+            assertThat(page.locator("#form .box[data-state=free]")).hasCount(9);
+        }
+    }
+
+    @Test
+    void address_changesThePeople_onlyIfItNamesSome() {
+        try (DemoPages pages = new DemoPages()) {
+            for (String path : List.of("/?utm_source=news", "/#seats", "/#%", "/#Dave,Erin")) {
+                Page page = pages.openDemoAt(pages.newWindow(new NewContextOptions()), path)
+                        .page();
+
+                String people = path.contains("Dave") ? "Dave Erin" : "Alice Bob Carol";
+                assertThat(page.locator("#form .name")).hasText(people.split(" ", -1));
+                assertThat(page.locator(path.equals("/#seats") ? "#seats-title" : "h1"))
+                        .isInViewport();
+                pages.closeWindows();
+            }
+        }
+    }
+
     @Test
     void document_isTakenOverWithItsText_andThenGoesToTheNextInLine() {
         try (DemoPages pages = new DemoPages()) {

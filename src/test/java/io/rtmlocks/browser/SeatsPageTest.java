@@ -183,6 +183,80 @@ class SeatsPageTest {
         }
     }
 
+    private static void letAllWantTheSofa(Page page) {
+        for (String person : List.of("Alice", "Bob")) {
+            seat(page, person, "Sofa").click();
+            assertThat(seat(page, person, "Sofa")).containsText("yours");
+        }
+        seat(page, "Carol", "Sofa").click();
+        assertThat(window(page, "Carol")).containsText("1st in line for Sofa");
+    }
+
+    @Test
+    void sofa_hasTwoPlacesAfterARestart_andCanBeAskedForButNotTakenOver() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = openSeats(pages, new NewContextOptions());
+            pages.stopNodeNow();
+            assertThat(page.locator("#seats .link")).hasText(new String[] {"connecting", "connecting", "connecting"});
+            pages.startNewNode();
+            assertThat(page.locator("#seats .link")).hasText(new String[] {"online", "online", "online"});
+
+            letAllWantTheSofa(page);
+
+            assertThat(window(page, "Carol").locator(".requests button")).hasText(new String[] {"May I have Sofa?"});
+            window(page, "Carol").getByText("May I have Sofa?").click();
+            window(page, "Alice").getByText("Give Sofa to Carol").click();
+            assertThat(seat(page, "Carol", "Sofa")).containsText("yours and Bob’s");
+        }
+    }
+
+    @Test
+    void refusedRequest_isExplained() {
+        try (DemoPages pages = new DemoPages()) {
+            BrowserContext window = pages.newWindow(new NewContextOptions());
+            window.addInitScript("""
+                    const { send } = WebSocket.prototype;
+                    WebSocket.prototype.send = function (text) {
+                      send.call(this, text.replace('"lockName":"A1"', '"lockName":""'));
+                    };""");
+            Page page = DemoPage.of(pages.openPage(window, "/")).page();
+
+            seat(page, "Alice", "A1").click();
+
+            assertThat(window(page, "Alice")).containsText("The request for A1 failed:");
+            seat(page, "Alice", "A2").click();
+            assertThat(window(page, "Alice")).not().containsText("failed");
+        }
+    }
+
+    @Test
+    void seatsThatOutlastAnOutage_areTheirOwnersAgain() {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = openSeats(pages, new NewContextOptions());
+            seat(page, "Alice", "Box").click();
+            assertThat(window(page, "Alice")).containsText("Box is yours");
+            seat(page, "Alice", "B1").click();
+            seat(page, "Carol", "A1").click();
+            assertThat(window(page, "Alice")).containsText("Box and B1 are yours");
+            assertThat(window(page, "Carol")).containsText("A1 is yours");
+            seat(page, "Bob", "Box").click();
+            seat(page, "Bob", "B1").click();
+
+            window(page, "Alice").getByText("Cut network").click();
+            window(page, "Carol").getByText("Cut network").click();
+
+            // Carol returns as soon as her page has given up, which is before the service does.
+            window(page, "Carol").getByText("No network and no lock").waitFor();
+            window(page, "Carol").locator(".plug").click();
+            assertThat(window(page, "Carol")).containsText("A1 is yours");
+            assertThat(window(page, "Bob")).containsText("B1 is yours");
+            assertThat(window(page, "Alice")).containsText("No network. Box is kept until");
+            window(page, "Alice").locator(".plug").click();
+            assertThat(window(page, "Alice")).containsText("Box is yours");
+            assertThat(window(page, "Bob")).containsText("1st in line for Box");
+        }
+    }
+
     @Test
     void waitingPersonAsks_ownerGivesTheSeatToThatPerson() throws IOException {
         try (DemoPages pages = new DemoPages()) {
