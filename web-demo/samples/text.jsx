@@ -5,7 +5,7 @@ import { load, save } from "./texts.js";
 // `value` is the stored text, from storage events.
 export default function Field({ name, value }) {
   const lock = useLock(rtm, {
-    channel: "form", lockName: name, manual: true, wait: false,
+    channel: "form", lockName: name, manual: true,
     value, load, save, saveAfterMs: 100,
   });
   const isTaken =

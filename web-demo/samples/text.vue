@@ -6,7 +6,7 @@ import { load, save } from "./texts.js";
 // `value` is the stored text, from storage events.
 const props = defineProps(["name", "value"]);
 const lock = useLock(rtm, () => ({
-  channel: "form", lockName: props.name, manual: true, wait: false,
+  channel: "form", lockName: props.name, manual: true,
   value: props.value, load, save, saveAfterMs: 100,
 }));
 const isTaken = ({ owner, otherTab }) =>

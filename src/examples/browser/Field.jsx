@@ -6,9 +6,9 @@ import { load, save } from "./texts.js";
 
 export function Field({ form, name, value }) {
   const field = { channel: form, lockName: name };
-  const lock = useLock(rtm, { ...field, manual: true, wait: false, value, load, save });
-  const { owner, mine } = useOwner(rtm, field);
-  const isTaken = owner !== "" && !mine;
+  const lock = useLock(rtm, { ...field, manual: true, value, load, save });
+  const { owner, otherTab } = useOwner(rtm, field);
+  const isTaken = otherTab || !["", rtm.userId].includes(owner);
   return (
     <label key={`${form} ${name}`}>
       {name} {isTaken && <em>{owner} is editing</em>}

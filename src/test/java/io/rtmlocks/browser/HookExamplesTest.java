@@ -89,6 +89,26 @@ class HookExamplesTest {
     }
 
     @Test
+    void form_keepsWhatIsTypedDuringAnOutage_andSavesItInFull() {
+        NetworkLine line = NetworkLine.open(vertx, port, 0);
+        Page alice = open("alice", line.port(), "form", Map.of("form", "delivery"));
+        Page bob = open("bob", port, "form", Map.of("form", "delivery"));
+        alice.getByLabel("street").fill("Room 1");
+        assertThat(bob.locator("em")).hasText("alice is editing");
+
+        line.fallSilent();
+        alice.keyboard().type("234");
+        assertThat(bob.locator("em")).hasCount(0);
+        alice.keyboard().type(" upstairs");
+
+        assertThat(alice.getByLabel("street")).hasValue("Room 1234 upstairs");
+        line.restore();
+        assertThat(bob.locator("em")).hasText("alice is editing");
+        alice.getByLabel("street").blur();
+        assertThat(bob.getByLabel("street")).hasValue("Room 1234 upstairs");
+    }
+
+    @Test
     void form_keepsADraftOfAnOldValue_andDoesNotSaveIt() {
         Page alice = open("alice", port, "form", Map.of("form", "invoice"));
         Page bob = open("bob", port, "form", Map.of("form", "invoice"));
