@@ -51,8 +51,3 @@
   step: remove `closedLost`
   differences:
     - BarTextName has changed from *
-
-- check: sdk
-  step: add `overwriteDraft` and `undoDiscard` to its translations
-  differences:
-    - TextName has changed from *
