@@ -710,7 +710,9 @@ components:
             description: "If true, the client leaves only with `logout` or close code 4001, and the close codes 1000 and 1001 do not release
             locks."}
           withHeld: {type: boolean, default: false, description: "If true, heartbeats list the session's grants."}
-          fewerPings: {type: boolean, default: false, description: "If true, the node omits WebSocket pings while you answer heartbeats."}
+          fewerPings: {type: boolean, default: false,
+            description: "Promises that the client answers every heartbeat, unless it is blocked. The node then omits WebSocket pings, and
+            holds data back during a pause."}
           urgent: {type: boolean, default: false,
             description: "Set it when you resume a session that owns locks or waits for some: a busy node resumes those first."}
         # end of generated part

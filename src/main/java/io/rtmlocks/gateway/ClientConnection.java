@@ -249,7 +249,10 @@ final class ClientConnection implements ClientSocket.Listener {
         switch (frame.operation()) {
             case HEARTBEAT -> {
                 session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
-                socket.onHeartbeatReply(frame.heartbeatNumber(), frame.isVisible());
+                socket.onHeartbeatReply(
+                        frame.heartbeatNumber(),
+                        frame.isVisible(),
+                        session.options().fewerPings());
             }
             case PING -> succeed(frame);
             case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
@@ -383,6 +386,11 @@ final class ClientConnection implements ClientSocket.Listener {
     @Override
     public boolean needsPing(boolean pongCounts) {
         return session == null || gateway.heartbeats().needsPing(session, pongCounts);
+    }
+
+    @Override
+    public boolean hasLocks() {
+        return session != null && (session.ownsOrWaits() || session.delivery().owesLoss());
     }
 
     @Override

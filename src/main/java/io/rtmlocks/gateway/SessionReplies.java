@@ -115,11 +115,7 @@ final class SessionReplies {
         } else if (pending.request().readsChannel()) {
             SharedReply frame = encodeOnce(pending.request().operation(), stampedReply);
             beforeSending(session, pending, null, frame.length());
-            session.delivery()
-                    .sendIfConnected(
-                            frame,
-                            pending.id(),
-                            () -> session.ownsOrWaits() || session.delivery().owesLoss());
+            session.delivery().sendIfConnected(frame, pending.id());
         } else {
             if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(shard);

@@ -86,7 +86,9 @@ public final class RequestFields {
             .means("If true, [heartbeats](protocol/sessions.md#heartbeats) list the session's grants.");
     static final Field FEWER_PINGS = flag("fewerPings", false)
             .means(
-                    "If true, the node [omits WebSocket pings](protocol/sessions.md#pings) while you answer heartbeats.");
+                    "Promises that the client answers every heartbeat, unless it is blocked. The node then [omits WebSocket"
+                            + " pings](protocol/sessions.md#pings), and [holds data back](protocol/channels.md#slow-readers)"
+                            + " during a pause.");
     static final Field URGENT = flag("urgent", false)
             .means("Set it when you resume a session that owns locks or waits for some: a busy node resumes those"
                     + " first.");

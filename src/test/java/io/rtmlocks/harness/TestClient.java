@@ -32,6 +32,7 @@ public final class TestClient {
     private final CompletableFuture<Integer> closeCode = new CompletableFuture<>();
     private Consumer<JsonObject> receiver = inbox::add;
     private Consumer<Runnable> heartbeatHabit = Runnable::run;
+    private boolean isVisible;
     private boolean allowsElections;
     private long lastId;
 
@@ -78,6 +79,9 @@ public final class TestClient {
         JsonObject frame = new JsonObject(text);
         if ("heartbeat".equals(frame.getString("event"))) {
             JsonObject answer = JsonObject.of("op", "heartbeat", "n", frame.getLong("n"));
+            if (isVisible) {
+                answer.put("visible", true);
+            }
             heartbeatHabit.accept(() -> sendText(answer.encode()));
         }
         receiver.accept(frame);
@@ -106,6 +110,11 @@ public final class TestClient {
     /** What the node said when it closed the connection, or null. */
     public String closeReason() {
         return link.closeReason();
+    }
+
+    /** Answers heartbeats as a page that the user can see. */
+    public synchronized void becomeVisible() {
+        isVisible = true;
     }
 
     public void ignoreHeartbeats() {

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.SLOW)
 class JournalPropertyTest {
 
-    private static final Seeds SEEDS = new Seeds(20, 80, 300);
+    private static final Seeds SEEDS = new Seeds(40, 80, 300);
 
     private final Set<Object> seen = new HashSet<>();
 

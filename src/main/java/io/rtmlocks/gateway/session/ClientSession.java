@@ -224,7 +224,7 @@ public final class ClientSession {
     }
 
     public boolean ownsOrWaits() {
-        return grants.hasAny() || !requests.waits().isEmpty();
+        return grants.hasAny() || requests.hasWaits();
     }
 
     /**

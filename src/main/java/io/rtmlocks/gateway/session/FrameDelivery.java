@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +153,7 @@ public final class FrameDelivery {
      * Sends the reply to a read, if the session has a connection. A long reply is not held back during a logout, because queueing it would
      * need a separate copy for each request.
      */
-    public void sendIfConnected(SharedReply reply, long id, BooleanSupplier hasLocks) {
+    public void sendIfConnected(SharedReply reply, long id) {
         ClientSocket current = socket;
         if (!reply.isLong()) {
             sendIfConnected(reply.textFor(id));
@@ -163,7 +162,7 @@ public final class FrameDelivery {
                 release();
                 holdBack();
             }
-            current.send(reply, id, hasLocks);
+            current.send(reply, id);
         }
     }
 
@@ -292,6 +291,8 @@ public final class FrameDelivery {
         }
         // A list that overtook the reply to a hand-over would tell the client that it has lost that lock.
         boolean isInOrder = !socket.hasQueuedFrames();
+        // Lists for a blocked page would fill its browser's buffer, and keep it from answering pings.
+        Collection<GrantRef> held = isInOrder && !socket.isAnswerOverdue() ? standing.held : null;
         String frame = FrameWriter.event(out -> {
             out.text("event", "heartbeat")
                     .number("n", sentHeartbeat)
@@ -299,8 +300,8 @@ public final class FrameDelivery {
                     .flag("quorum", standing.isConfirmedOnline)
                     .optionalNumber("returnMs", returnMs)
                     .optionalNumber("spreadMs", standing.spreadMs);
-            if (standing.held != null && isInOrder) {
-                out.list("held", standing.held);
+            if (held != null) {
+                out.list("held", held);
             }
         });
         socket.sendHeartbeat(frame, sentHeartbeat);

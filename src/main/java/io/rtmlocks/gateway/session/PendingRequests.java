@@ -56,6 +56,10 @@ public final class PendingRequests {
         return byId.values().stream().filter(PendingRequest::isWaitingAcquire).toList();
     }
 
+    boolean hasWaits() {
+        return byId.values().stream().anyMatch(PendingRequest::isWaitingAcquire);
+    }
+
     public @Nullable PendingRequest get(long id) {
         return byId.get(id);
     }

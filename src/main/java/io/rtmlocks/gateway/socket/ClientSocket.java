@@ -14,7 +14,6 @@ import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +72,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
          * @param pongCounts whether a pong would keep the session online if the heartbeat got no answer
          */
         boolean needsPing(boolean pongCounts);
+
+        /** Whether the session owns a lock, waits for one, or has just lost one. */
+        boolean hasLocks();
 
         /** The client has been sent much data, and a heartbeat should show how fast it reads. */
         void onExtraHeartbeatDue();
@@ -228,12 +230,27 @@ public final class ClientSocket implements FrameTransport.Receiver {
      * The client has replied to a heartbeat, and is expected to reply to the next ones.
      *
      * @param isVisible whether the page is visible, in which case a dialog may block its scripts
+     * @param promises whether the client's login has said that it answers every heartbeat. A visible page counts as having said so
      */
-    public void onHeartbeatReply(long number, boolean isVisible) {
+    public void onHeartbeatReply(long number, boolean isVisible, boolean promises) {
         idleTimeout.onHeartbeatReply(isVisible);
-        if (queue.onHeartbeatReply(number)) {
+        queue.onHeartbeatReply(number, promises || isVisible);
+        releaseEvents();
+    }
+
+    private void releaseEvents() {
+        if (!isClosed && queue.releaseEvents()) {
             runOrClose(listener::onWritable);
         }
+    }
+
+    boolean hasLocks() {
+        return listener.hasLocks();
+    }
+
+    /** Whether the session has locks that only its browser's pongs would keep if a dialog opened now. */
+    boolean needsPongs() {
+        return idleTimeout.isVisible() && hasLocks();
     }
 
     /**
@@ -316,6 +333,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
+    /** Whether the client has left a heartbeat unanswered, as a page does behind a dialog. */
+    public boolean isAnswerOverdue() {
+        return queue.isAnswerOverdue();
+    }
+
     /** Whether frames wait in the queue, so that a heartbeat could overtake them. */
     public boolean hasQueuedFrames() {
         return !queue.isEmpty();
@@ -343,11 +365,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Sends a long reply, which other requests may get as well. See {@link SendQueue#add(SharedReply, long, BooleanSupplier)}. */
-    public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
+    /** Sends a long reply, which other requests may get as well. */
+    public void send(SharedReply reply, long id) {
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
-            queue.add(reply, id, hasLocks);
+            queue.add(reply, id);
         }
     }
 
@@ -431,9 +453,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
                 transport.ping();
             }
             runOrClose(listener::onHeartbeatDue);
-            if (!isClosed && queue.giveUpIfSilent()) {
-                runOrClose(listener::onWritable);
-            }
+            releaseEvents();
         }
     }
 

@@ -69,6 +69,10 @@ final class IdleTimeout {
         isVisible = isPageVisible;
     }
 
+    boolean isVisible() {
+        return isVisible;
+    }
+
     /**
      * A pong came.
      *

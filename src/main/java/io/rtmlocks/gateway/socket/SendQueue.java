@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends all frames of one connection, and decides whether its client is slow. Events stay with their channel until the client
- * {@linkplain #keepsUp keeps up}. A long reply waits here, without being copied, until the {@link ReplyWindow} has room and the gateway has
+ * {@linkplain #keepsUp keeps up}. A long reply waits here, without being copied, until the {@link SendWindow} has room and the gateway has
  * time to write it. The queue counts towards the buffer budget.
  *
  * <p>Later frames wait behind a long reply, except heartbeats, whose answers make room for it. That delay must not cost a client a lock or
  * hold up its grant. So once the long replies to an owner or a waiter have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms, they are replaced
- * by short refusals if they are in the way of another frame.
+ * by short refusals if they are in the way of another frame. So are the replies to a client that has stopped reading.
  *
  * <p>No heartbeat may overtake an event about the end of a grant, because the client would then trust that grant for too long. While such
  * an event waits, the next heartbeat therefore empties the queue first. Confined to the gateway's context.
@@ -58,11 +58,13 @@ final class SendQueue {
     private final ClientSocket socket;
     private final FrameTransport transport;
     private final TimerWheel timers;
-    private final EventWindow eventWindow;
-    private final ReplyWindow replyWindow;
+    private final SendWindow window;
     private final Queue<Entry> entries = new ArrayDeque<>(1);
     private Timer recountTimer = Timer.NONE;
     private boolean awaitsTurn;
+
+    /** Whether the session has had a lock or a wait while the queue was not empty. The reply to its release must not wait either. */
+    private boolean hasHadLocks;
 
     /** How many entries have to be sent before the next heartbeat. */
     private int entriesBeforeHeartbeat;
@@ -76,12 +78,15 @@ final class SendQueue {
         this.socket = socket;
         this.transport = transport;
         this.timers = timers;
-        this.eventWindow = new EventWindow(timers::millis);
-        this.replyWindow = new ReplyWindow(timers::millis);
+        this.window = new SendWindow(timers::millis, socket::needsPongs);
     }
 
     boolean keepsUp() {
-        return !socket.isSlowConsumer() && !eventWindow.isBehind();
+        return !socket.isSlowConsumer() && window.hasRoomForEvents();
+    }
+
+    boolean isAnswerOverdue() {
+        return window.isAnswerOverdue();
     }
 
     /** Counts a frame that is about to be sent, and returns whether too much waits for the client, here and in a full transport. */
@@ -109,10 +114,9 @@ final class SendQueue {
 
     void writeHeartbeat(String text, long number) {
         if (entriesBeforeHeartbeat > 0) {
-            flush(() -> !socket.isSlowConsumer() && !replyWindow.isFull());
+            flush(() -> !socket.isSlowConsumer() && !window.isFull());
         }
-        eventWindow.onHeartbeatSent(number);
-        replyWindow.onHeartbeatSent(number);
+        window.onHeartbeatSent(number);
         transport.write(text);
     }
 
@@ -124,10 +128,10 @@ final class SendQueue {
         }
     }
 
-    /** @param hasLocks whether the session owns a lock, waits for one, or has just lost one */
-    void add(SharedReply reply, long id, BooleanSupplier hasLocks) {
+    void add(SharedReply reply, long id) {
         if (entries.isEmpty()) {
-            recountTimer = timers.every(RECOUNT_MILLIS, () -> socket.runOrClose(() -> onTick(hasLocks)));
+            hasHadLocks = false;
+            recountTimer = timers.every(RECOUNT_MILLIS, () -> socket.runOrClose(this::onTick));
         }
         // The first queue that gets a reply counts all of it, until the next recount.
         add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis()));
@@ -136,27 +140,26 @@ final class SendQueue {
 
     private void add(Entry entry) {
         entries.add(entry);
+        hasHadLocks |= socket.hasLocks();
         weight += entry.weight();
         count(countedBytes + ENTRY_BYTES + entry.addedBytes);
     }
 
     void sendFirstHeartbeatBefore(int bytes) {
-        if (eventWindow.needsFirstHeartbeat(bytes)) {
+        if (window.needsHeartbeatBeforeEvents(bytes)) {
             socket.sendExtraHeartbeat();
         }
     }
 
-    /** @return whether events may have been held back, and can be sent now */
-    boolean onHeartbeatReply(long number) {
-        boolean wasBehind = eventWindow.onAnswer(number);
-        replyWindow.onAnswer(number);
+    void onHeartbeatReply(long number, boolean promises) {
+        window.onAnswer(number, promises);
+        scheduleHeartbeat();
         proceed();
-        return wasBehind;
     }
 
-    /** @return whether events may have been held back for an answer that is not coming, and can be sent now */
-    boolean giveUpIfSilent() {
-        return eventWindow.giveUpIfSilent();
+    /** @return whether events were held back, and can be sent now */
+    boolean releaseEvents() {
+        return window.releaseEvents();
     }
 
     void onWritable() {
@@ -164,12 +167,13 @@ final class SendQueue {
         proceed();
     }
 
-    private void onTick(BooleanSupplier hasLocks) {
-        if (isInTheWay() && hasLocks.getAsBoolean()) {
+    private void onTick() {
+        hasHadLocks |= socket.hasLocks();
+        if ((hasHadLocks && isInTheWay()) || (window.isBlocked() && !window.hasRoomForReply())) {
             flush(() -> false);
         }
         count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum());
-        if (!entries.isEmpty() && !socket.isSlowConsumer() && replyWindow.needsHeartbeatAgain()) {
+        if (!entries.isEmpty() && !socket.isSlowConsumer() && window.needsHeartbeatAgain()) {
             socket.sendExtraHeartbeat();
         }
         proceed();
@@ -190,7 +194,7 @@ final class SendQueue {
 
     private void proceed() {
         SharedReply next = entries.isEmpty() ? null : entries.element().reply;
-        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && replyWindow.hasRoom()) {
+        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && window.hasRoomForReply()) {
             awaitsTurn = true;
             next.inTurn(() -> socket.runOrClose(this::onTurn));
         }
@@ -199,7 +203,7 @@ final class SendQueue {
     /** Writes the first reply, and the frames up to the next one. A heartbeat may have emptied the queue. */
     private void onTurn() {
         SharedReply reply = entries.isEmpty() ? null : entries.element().reply;
-        if (reply != null && replyWindow.needsHeartbeatBefore(reply.length())) {
+        if (reply != null && window.needsHeartbeatBeforeReply(reply.length())) {
             socket.sendExtraHeartbeat();
         }
         for (boolean isFirst = true;
@@ -207,7 +211,7 @@ final class SendQueue {
                 isFirst = false) {
             sendNext(true);
         }
-        if (replyWindow.needsHeartbeatAfter()) {
+        if (window.needsHeartbeat()) {
             socket.sendExtraHeartbeat();
         }
         awaitsTurn = false;
@@ -264,17 +268,20 @@ final class SendQueue {
         onWritten(frames.length());
     }
 
+    private void onWritten(int bytes) {
+        window.onSent(bytes);
+        scheduleHeartbeat();
+    }
+
     /**
      * Schedules a heartbeat to measure the client's lag, if one is needed. Once it is sent, the client can count as behind. It is therefore
      * deferred, so that a client that has just caught up first gets the outstanding events of all its channels.
      */
-    private void onWritten(int bytes) {
-        eventWindow.onSent(bytes);
-        replyWindow.onSent(bytes);
-        if (!isHeartbeatScheduled && eventWindow.needsHeartbeat()) {
+    private void scheduleHeartbeat() {
+        if (!isHeartbeatScheduled && window.needsHeartbeat()) {
             timers.after(0, () -> {
                 isHeartbeatScheduled = false;
-                if (eventWindow.needsHeartbeat()) {
+                if (window.needsHeartbeat()) {
                     socket.sendExtraHeartbeat();
                 }
             });

@@ -85,9 +85,12 @@ class SendQueueTest {
                     }),
                     () -> {});
             ClientSocket socket = new ClientSocket(transport, config, timers, meters, accounts);
-            socket.open(new Stub().run("onExtraHeartbeatDue", given -> {}).as(ClientSocket.Listener.class));
-            socket.send(list, 1, () -> false);
-            socket.send(list, 2, () -> false);
+            socket.open(new Stub()
+                    .run("onExtraHeartbeatDue", given -> {})
+                    .answer("hasLocks", given -> false)
+                    .as(ClientSocket.Listener.class));
+            socket.send(list, 1);
+            socket.send(list, 2);
             socket.send(snapshot);
         }
         turns.remove().run();

@@ -46,6 +46,7 @@ class SlowReaderSimulationTest {
         final Map<String, Long> revisions = new HashMap<>();
         int snapshots;
         int lists;
+        long bytes;
         boolean isGranted;
         long lagMillisMax;
         long revisionAtGrant;
@@ -53,6 +54,10 @@ class SlowReaderSimulationTest {
         long heartbeatGapMillisMax;
 
         Reader(String user, int bytesPerMilli, boolean isOverHttp, boolean answersHeartbeats) {
+            this(user, bytesPerMilli, isOverHttp, answersHeartbeats, random.nextBoolean());
+        }
+
+        Reader(String user, int bytesPerMilli, boolean isOverHttp, boolean answersHeartbeats, boolean promises) {
             int node = random.nextInt(3);
             SimulatedLink link = new SimulatedLink(
                     cluster::runUntil,
@@ -68,7 +73,7 @@ class SlowReaderSimulationTest {
             if (!answersHeartbeats) {
                 client.ignoreHeartbeats();
             }
-            client.callSuccessfully("login", "userId", user, "withHeld", true);
+            client.callSuccessfully("login", "userId", user, "withHeld", true, "fewerPings", promises);
             for (String channel : channels) {
                 client.callSuccessfully(
                         "subscribe", "channel", channel, "withStorage", true, "compact", random.nextBoolean());
@@ -77,7 +82,20 @@ class SlowReaderSimulationTest {
             client.forwardFrames(this::onFrame);
         }
 
+        /** @return collects the answers to the heartbeats that arrive meanwhile */
+        List<Runnable> block() {
+            List<Runnable> answers = new ArrayList<>();
+            client.answerHeartbeats(answers::add);
+            return answers;
+        }
+
+        void unblock(List<Runnable> answers) {
+            client.answerHeartbeats(Runnable::run);
+            answers.forEach(Runnable::run);
+        }
+
         private void onFrame(JsonObject frame) {
+            bytes += frame.encode().length();
             if (frame.containsKey("id") && frame.containsKey("fencingToken")) {
                 isGranted = true;
                 revisionAtGrant = revisions.getOrDefault("c", 0L);
@@ -140,6 +158,71 @@ class SlowReaderSimulationTest {
         });
     }
 
+    /** A browser reads only so much for a page behind a dialog. After that it answers no pings, and the page would lose its locks. */
+    @Test
+    void ownerBehindADialog_isSentLessThanItsBrowserBuffers_andCatchesUpAfterwards() {
+        new Seeds(2, 6, 100).forEach(seed -> {
+            random = new SplittableRandom(seed);
+            cluster = SimulatedCluster.started(seed, Map.of(), 3);
+            channels = List.of("c", "d", "e").subList(0, random.nextInt(1, 4));
+            TestClient writer = cluster.login(0, "writer");
+            int shapesBytes = random.nextBoolean() ? 10 : random.nextInt(15_000);
+            channels.forEach(channel -> writer.reply(write(writer, channel, "shapes", "x".repeat(shapesBytes))));
+            Reader page = new Reader("page", 10_000, false, true);
+            page.client.becomeVisible();
+            List<String> locks = IntStream.range(0, random.nextInt(1, 100))
+                    .mapToObj(i -> "l" + i)
+                    .toList();
+            page.client.send("acquireLock", "channel", "own", "lockNames", locks, "create", true);
+            cluster.runFor(6_000);
+            keepWriting(writer, random.nextInt(3_000));
+
+            List<Runnable> answers = page.block();
+            long bytesBefore = page.bytes;
+            keepWriting(writer, 25_000);
+            cluster.runFor(200_000);
+
+            assertThat(page.bytes - bytesBefore).isLessThan(128 * 1024);
+            assertThat(writer.callSuccessfully("getLock", "channel", "own").encode())
+                    .contains("\"owner\":\"page\"");
+            page.unblock(answers);
+            cluster.runFor(1_000);
+            for (String channel : channels) {
+                JsonObject storage = writer.callSuccessfully("getChannelMetadata", "channel", channel);
+                assertThat(page.revisions).containsEntry(channel, storage.getLong("majorRevision"));
+            }
+        });
+    }
+
+    @Test
+    void listsAroundAPause_doNotDelayTheGrantOfASlowWaiter() {
+        new Seeds(4, 12, 100).forEach(seed -> {
+            random = new SplittableRandom(seed);
+            cluster = SimulatedCluster.started(seed, Map.of(), 3);
+            channels = List.of();
+            TestClient owner = cluster.login(0, "owner");
+            owner.callLock("acquireLock", "pen", "create", true);
+            IntStream.range(0, 400).forEach(i -> owner.callLock("setLock", i + "x".repeat(230)));
+            Reader waiter = new Reader("waiter", random.nextInt(110, 150), false, true, true);
+            waiter.client.sendLock("acquireLock", "pen", "retry", true);
+            cluster.runFor(6_000);
+            Runnable listing = () -> IntStream.range(0, 20).forEach(i -> waiter.client.send("getLock", "channel", "c"));
+
+            List<Runnable> answers = waiter.block();
+            if (random.nextBoolean()) {
+                listing.run();
+            }
+            cluster.runFor(random.nextInt(2_000, 9_000));
+            listing.run();
+            waiter.unblock(answers);
+            cluster.runFor(random.nextInt(3_000));
+            owner.sendLock("releaseLock", "pen");
+
+            cluster.runFor(LAG_MILLIS_MAX);
+            assertThat(waiter.isGranted).isTrue();
+        });
+    }
+
     /** @return an owner on a slow line, who has asked for lists that take ten seconds to arrive */
     private Reader ownerBehindItsLists(TestClient clerk) {
         random = new SplittableRandom(0);
@@ -190,7 +273,7 @@ class SlowReaderSimulationTest {
 
     /** A heartbeat without the grant would make the owner think that it has lost the lock. */
     @Test
-    void replyToAHandOverBehindLongReplies_precedesEveryListOfGrants() {
+    void replyToAHandOverBehindLongReplies_comesSoon_andPrecedesEveryListOfGrants() {
         cluster = SimulatedCluster.of(3);
         TestClient clerk = cluster.login(0, "clerk");
         Reader owner = ownerBehindItsLists(clerk);
@@ -199,13 +282,15 @@ class SlowReaderSimulationTest {
         List<JsonObject> frames = new ArrayList<>();
         owner.client.forwardFrames(frames::add);
 
-        owner.client.sendLock("releaseLock", "pen", "to", "clerk");
+        long handOver = owner.client.sendLock("releaseLock", "pen", "to", "clerk");
+        cluster.runFor(5_000);
+        assertThat(frames).anyMatch(frame -> frame.getLong("id", 0L) == handOver);
         cluster.runFor(BUSY_MILLIS);
 
         assertThat(frames.stream().takeWhile(frame -> !frame.containsKey("lockName")))
                 .anyMatch(frame -> frame.containsKey("acked"))
                 .noneMatch(frame -> frame.containsKey("held"));
-        assertThat(frames).filteredOn(frame -> frame.containsKey("locks")).hasSize(10);
+        assertThat(frames).filteredOn(frame -> frame.containsKey("id")).hasSize(11);
         assertThat(frames.get(frames.size() - 1).getJsonArray("held")).isEmpty();
     }
 
