@@ -228,7 +228,7 @@ export class User {
 
   /** Writes to the channel's storage, if this user owns `lockName` and `fencingToken` is the current one. */
   save(lockName, fencingToken, data) {
-    return this.#call("storage", "setChannelMetadata", { data, lockName, fencingToken });
+    return this.#call("storage", "setChannelMetadata", { data, lockName, ...(fencingToken && { fencingToken }) });
   }
 
   #wait(lockName, place) {
