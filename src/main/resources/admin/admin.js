@@ -1,45 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-import { apiPath, get, lockPath, post, setToken } from "./api.js";
-import { createCharts } from "./charts.js";
-import { byId, setText, showGaps } from "./dom.js";
+import { ACTED } from "./actions.js";
+import { apiPath, get, lockPath, NOT_FOUND, UNAUTHORIZED, UNREACHABLE } from "./api.js";
+import { byId, setText } from "./dom.js";
 import { LockView } from "./lock-view.js";
-import { blocksTable, NEAR_LIMIT_PERCENT, usersTable, UserView } from "./user-view.js";
-import {
-  actionsTable, attentionRows, attentionTable, channelsTable, hash, locksTable, moreButton, nodeRows, nodesTable, shardsTable,
-  showHealth, showWebhooks,
-} from "./views.js";
+import { askForToken, setUpLogin } from "./login.js";
+import { createOverview } from "./overview.js";
+import { text, trimmed } from "./text.js";
+import { UserView } from "./user-view.js";
+import { hash } from "./views.js";
 
 const REFRESH_MS = 2_000;
-const PAGE_SIZE = 50;
-const LIMIT_MAX = 500;
-const USERS_SHOWN = 10;
-const UNAUTHORIZED = 401;
-const NOT_FOUND = 404;
+const TYPING_PAUSE_MS = 300;
+const USER_LOCKS_MAX = 500;
+const USER_CHANNELS_MAX = 50;
 
-const tables = {
-  attention: attentionTable(),
-  nearLimit: usersTable(byId("near-limit"), "Users near a limit", "No user is near a limit."),
-  locks: locksTable(byId("locks")),
-  channels: channelsTable(byId("channels"), run),
-  users: usersTable(byId("users"), "Users who use the most", "No users."),
-  blocks: blocksTable(byId("blocks")),
-  nodes: nodesTable(drain, remove),
-  shards: shardsTable(),
-  actions: actionsTable(),
-};
-const charts = createCharts(byId("charts"));
-const lockView = new LockView(byId("lock"), run);
-const userView = new UserView(byId("user"), run);
-const limits = { locks: PAGE_SIZE, channels: PAGE_SIZE };
-const more = {};
-for (const list of ["locks", "channels"]) {
-  more[list] = moreButton(byId(list), () => {
-    limits[list] = Math.min(LIMIT_MAX, limits[list] + 2 * PAGE_SIZE);
-    refresh();
-  });
-}
+const overview = createOverview(updateLists);
+const lockView = new LockView(byId("lock"));
+const userView = new UserView(byId("user"));
 
 let timer;
+let typingTimer;
 let lastRefresh = 0;
 let lastReplyMs;
 
@@ -72,69 +52,53 @@ async function loadLock({ channelType, channel, lockName }) {
 async function loadUser({ userId }) {
   const replies = await Promise.all([
     get(apiPath("users/{userId}", { userId })),
-    get("locks", { contains: userId, held: true, limit: LIMIT_MAX }),
-    get("channels", { writtenBy: userId, limit: PAGE_SIZE }),
+    get("locks", { contains: userId, held: true, limit: USER_LOCKS_MAX }),
+    get("channels", { writtenBy: userId, limit: USER_CHANNELS_MAX }),
   ]);
   return () => userView.show(...replies);
 }
 
-/** Loads the overview and returns a function that shows it. */
-async function loadOverview({ kind, channelType, channel }) {
-  const only = kind === "channel" ? { channelType, channel } : {};
-  const contains = byId("contains").value;
-  const order = byId("user-order").value;
-  const byLimit = get("users", { limit: USERS_SHOWN });
-  const [nodes, shards, locks, channels, actions, attention, activity, nearest, users, blocks] = await Promise.all([
-    get("nodes"),
-    get("shards"),
-    get("locks", { ...only, contains, held: byId("held").checked, limit: limits.locks }),
-    get("channels", { ...only, contains, limit: limits.channels }),
-    get("actions"),
-    get("attention"),
-    get("activity"),
-    byLimit,
-    order === "limitPercent" ? byLimit : get("users", { sort: order, limit: USERS_SHOWN }),
-    get("blocks", { limit: PAGE_SIZE }),
-  ]);
-  return () => {
-    setText(byId("answering-node"), `seen by ${nodes.askedNode}`);
-    showHealth(nodes, shards);
-    tables.nodes.show(nodeRows(nodes), nodes);
-    byId("attention-section").hidden = kind === "channel";
-    tables.attention.show(attentionRows(attention), attention);
-    showWebhooks(shards.shards);
-    charts.show(activity);
-    showGaps(byId("charts-gaps"), activity);
-    const nearLimit = nearest.users.filter(({ limitPercent }) => limitPercent >= NEAR_LIMIT_PERCENT);
-    tables.nearLimit.show(nearLimit);
-    byId("near-limit").hidden = nearLimit.length === 0;
-    tables.users.show(users.users, users);
-    tables.blocks.show(blocks.blocks, blocks);
-    byId("blocks-section").hidden = blocks.total === 0 && blocks.complete;
-    setText(byId("blocks-title"), blocks.total > PAGE_SIZE ? `The latest ${PAGE_SIZE} of ${blocks.total} blocked users` : "Blocked users");
-    tables.shards.show(shards.shards);
-    tables.locks.show(locks.locks, locks);
-    tables.channels.show(channels.channels, channels);
-    tables.actions.show(actions.actions.slice(0, PAGE_SIZE), actions);
-    more.locks.hidden = !locks.next || limits.locks === LIMIT_MAX;
-    more.channels.hidden = !channels.next || limits.channels === LIMIT_MAX;
-  };
+/** Updates parts of the overview, which show their own failures. Resolves to those failures. */
+async function updateParts(parts, { kind, channelType, channel }) {
+  const results = await Promise.allSettled(parts.map((update) => update(kind === "channel" ? { channelType, channel } : {})));
+  return results.filter(({ status }) => status === "rejected").map(({ reason }) => reason);
 }
 
-/** Loads and shows the current view, and schedules the next refresh. Discards the result if another refresh has started meanwhile. */
+function updateLists() {
+  updateParts(overview.lists, currentView());
+}
+
+/** Updates the overview. Resolves to whether all its parts are up to date, and rejects if none is or the token is refused. */
+async function updateOverview(view) {
+  showSections(view);
+  const failures = await updateParts(overview.all, view);
+  const refusal = failures.find(({ status }) => status === UNAUTHORIZED);
+  if (refusal || failures.length === overview.all.length) throw refusal ?? failures[0];
+  return failures.length === 0;
+}
+
+/** Updates the view of a lock or a user, unless it is outdated by the time that its data arrives. Resolves to true. */
+async function updateDetails(view, isOutdated) {
+  const show = await (view.kind === "lock" ? loadLock(view) : loadUser(view));
+  if (isOutdated()) return true;
+  show();
+  showSections(view);
+  return true;
+}
+
+/** Loads and shows the current view, and schedules the next refresh, unless another refresh has started meanwhile. */
 async function refresh() {
   clearTimeout(timer);
   const thisRefresh = ++lastRefresh;
+  const isOutdated = () => thisRefresh !== lastRefresh;
   const view = currentView();
   try {
-    const show = await ({ lock: loadLock, user: loadUser }[view.kind] ?? loadOverview)(view);
-    if (thisRefresh !== lastRefresh) return;
-    show();
-    showSections(view);
-    showConnected();
+    const isWhole = await (view.kind === "lock" || view.kind === "user" ? updateDetails(view, isOutdated) : updateOverview(view));
+    if (isOutdated()) return;
+    showConnected(isWhole);
   } catch (error) {
-    if (thisRefresh !== lastRefresh) return;
-    if (error.status === UNAUTHORIZED) return askForToken(error.message);
+    if (isOutdated()) return;
+    if (error.status === UNAUTHORIZED) return askForToken();
     showError(error);
   }
   timer = setTimeout(refresh, REFRESH_MS);
@@ -144,119 +108,47 @@ function showSections({ kind, channel, isInvalid = false }) {
   byId("overview").hidden = kind === "lock" || kind === "user";
   byId("lock").hidden = kind !== "lock";
   byId("user").hidden = kind !== "user";
+  byId("attention-section").hidden = kind === "channel";
   byId("only-channel").hidden = kind !== "channel";
   byId("wrong-address").hidden = !isInvalid;
-  if (kind === "channel") setText(byId("only-channel").querySelector("b"), channel);
+  if (kind === "channel") setText(byId("only-channel").querySelector("bdi"), channel);
   document.documentElement.dataset.ready = kind;
 }
 
-function showConnected() {
+function showConnected(isWhole) {
   lastReplyMs = Date.now();
   document.body.classList.remove("stale");
-  setText(byId("link"), "Up to date", "link");
+  setText(byId("link"), isWhole ? "Up to date" : "Some parts could not be loaded", isWhole ? "link" : "link bad");
 }
 
 function showError(error) {
   document.body.classList.add("stale");
   const age = lastReplyMs ? `The data is from ${new Date(lastReplyMs).toLocaleTimeString()}. ` : "";
-  const reason = error.status === 0 ? "Cannot reach the node" : `The node refused the request: ${error.message}`;
-  setText(byId("link"), `${reason}. ${age}Retrying …`, "link lost");
+  const reason = error.status === UNREACHABLE ? "Cannot reach the node" : text`The node refused the request: ${error.message}`;
+  setText(byId("link"), text`${reason}. ${age}Retrying …`, "link lost");
 }
 
-function notify(text) {
-  setText(byId("status"), text);
-  setTimeout(() => byId("status").textContent === text && setText(byId("status"), ""), 6_000);
+/** Hides the previous view at once: if the next one cannot be loaded, nobody must act on the previous lock or user by mistake. */
+async function navigate() {
+  for (const id of ["overview", "lock", "user"]) byId(id).hidden = true;
+  lastReplyMs = undefined;
+  scrollTo(0, 0);
+  await refresh();
+  byId(`${currentView().kind}-title`)?.focus();
 }
 
-/**
- * Asks for confirmation and resolves to the answer. A close event is ignored if the dialog is open, because the event of an earlier
- * confirmation can arrive after the dialog has been reopened. The dialog keeps the operator's name for the next time, but not the reason.
- */
-function confirmed(title, text, verb, asks) {
-  const dialog = byId("confirm");
-  byId("explanation").hidden = !asks.why;
-  byId("ban-field").hidden = !asks.ban;
-  byId("ban").value = "0";
-  byId("reason").value = "";
-  setText(byId("confirm-title"), title);
-  setText(byId("confirm-text"), text);
-  setText(byId("confirm-yes"), verb);
-  dialog.showModal();
-  return new Promise((resolve) => {
-    dialog.firstElementChild.onsubmit = () => resolve(true);
-    byId("confirm-no").onclick = () => {
-      resolve(false);
-      dialog.close();
-    };
-    dialog.onclose = () => dialog.open || resolve(false);
-  });
-}
-
-/** What the operator wrote in the dialog, without empty fields. */
-function explanation() {
-  const texts = { revokedBy: byId("revoked-by").value.trim(), reason: byId("reason").value.trim() };
-  return Object.fromEntries(Object.entries(texts).filter(([, text]) => text));
-}
-
-/**
- * Asks the operator to confirm an action, posts it to the API, and shows the result.
- * @param {{ why?: boolean, ban?: boolean }} asks the fields that the dialog has
- */
-async function run(title, text, verb, path, body = {}, asks = {}) {
-  if (!(await confirmed(title, text, verb, asks))) return;
-  try {
-    const answers = { ...(asks.why && explanation()), ...(asks.ban && { banSeconds: Number(byId("ban").value) }) };
-    const { disconnected } = await post(path, { ...body, ...answers });
-    notify(`${verb}: ${disconnected === 0 ? "no session was found, so nothing changed. Revoke the lock instead" : "done"}`);
-  } catch (error) {
-    notify(`${verb}: ${error.message}`);
-  }
-  refresh();
-}
-
-function drain(node) {
-  run(
-    `Drain ${node}?`,
-    "The node hands over its shards and disconnects its clients, which reconnect to other nodes. It serves no clients until it restarts.",
-    "Drain",
-    apiPath("nodes/{node}/drain", { node }),
-  );
-}
-
-function remove(node) {
-  run(
-    `Remove ${node}?`,
-    "Its replicas move to other nodes while it keeps serving clients. You can then shut it down for good. A restart cancels the removal.",
-    "Remove",
-    apiPath("nodes/{node}/remove", { node }),
-  );
-}
-
-function askForToken(reason) {
-  const dialog = byId("login");
-  if (dialog.open) return;
-  setText(byId("login-why"), sessionStorage.length ? reason : "");
-  byId("login-why").hidden = !sessionStorage.length;
-  setText(byId("link"), "The node requires a token", "link");
-  dialog.showModal();
-}
-
-byId("login").addEventListener("close", () => {
-  setToken(byId("token").value);
-  byId("token").value = "";
-  refresh();
-});
 byId("filter").addEventListener("submit", (event) => event.preventDefault());
-byId("filter").addEventListener("input", refresh);
+byId("filter").addEventListener("input", () => {
+  clearTimeout(typingTimer);
+  typingTimer = setTimeout(updateLists, TYPING_PAUSE_MS);
+});
 byId("user-order").addEventListener("change", refresh);
 byId("user-form").addEventListener("submit", (event) => {
   event.preventDefault();
-  location.hash = hash("user", byId("user-id").value);
+  location.hash = hash("user", trimmed(byId("user-id").value) || byId("user-id").value);
 });
-addEventListener("hashchange", async () => {
-  await refresh();
-  byId(`${currentView().kind}-title`)?.focus();
-  scrollTo(0, 0);
-});
+addEventListener("hashchange", navigate);
+addEventListener(ACTED, refresh);
 document.addEventListener("visibilitychange", () => (document.hidden ? clearTimeout(timer) : refresh()));
+setUpLogin(refresh);
 refresh();

@@ -3,34 +3,42 @@
 const ROOT = new URL("api/v1/", import.meta.url).href;
 const TOKEN = "rtm-locks.management.token";
 const TIMEOUT_MS = 8_000;
-const UNAUTHORIZED = 401;
 
-/** A failed request. `status` is the HTTP status, or 0 if the node could not be reached. */
-class ApiError extends Error {
-  constructor(status, message) {
+export const UNREACHABLE = 0;
+export const UNAUTHORIZED = 401;
+export const NOT_FOUND = 404;
+
+/** A failed request. `status` is the HTTP status or `UNREACHABLE`, and `canForce` says whether the operator can override the refusal. */
+export class ApiError extends Error {
+  constructor(status, message, canForce = false) {
     super(message);
     this.status = status;
+    this.canForce = canForce;
   }
 }
 
-export function setToken(token) {
+export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
+
+export const forgetToken = () => sessionStorage.removeItem(TOKEN);
+
+/** Remembers a token for this tab, once the node has accepted it. */
+export async function logIn(token) {
+  await request("actions", {}, token);
   sessionStorage.setItem(TOKEN, token);
 }
 
-async function request(path, options = {}) {
-  const token = sessionStorage.getItem(TOKEN);
-  if (/[^ -\xff\t]/.test(token ?? "")) throw new ApiError(UNAUTHORIZED, "the token has a character that cannot be sent: enter it again");
+async function request(path, options = {}, token = sessionStorage.getItem(TOKEN)) {
   const headers = { ...options.headers, ...(token && { Authorization: `Bearer ${token}` }) };
-  let response;
-  let body;
-  try {
-    response = await fetch(ROOT + path, { ...options, headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
-    body = await response.json();
-  } catch {
-    throw new ApiError(0, "the node is not responding");
-  }
-  if (!response.ok) throw new ApiError(response.status, body.error ?? `the node responded with HTTP status ${response.status}`);
-  return body;
+  const response = await fetch(ROOT + path, { ...options, headers, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch(() => {
+    throw new ApiError(UNREACHABLE, "the node is not responding");
+  });
+  const body = await response.json().catch(() => undefined);
+  if (response.ok && body) return body;
+  if (body?.error) throw new ApiError(response.status, body.error, body.canForce);
+  // The node itself refuses an oversized request without JSON. Any other such answer is cut off, or is the error page of a proxy.
+  const isRefusal = response.status >= 400 && response.status < 500;
+  if (isRefusal) throw new ApiError(response.status, `the node responded with HTTP status ${response.status}`);
+  throw new ApiError(UNREACHABLE, "the node is not responding");
 }
 
 /** @param {Record<string, string | number | boolean | undefined>} query undefined, false and empty values are left out */

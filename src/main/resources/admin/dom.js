@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { nodesOf, text, visible } from "./text.js";
 
 export const byId = (id) => document.getElementById(id);
 
@@ -12,13 +13,13 @@ export function el(tag, props = {}, ...children) {
     else if (key.includes("-") || key === "role" || key === "scope") node.setAttribute(key, value);
     else node[key] = value;
   }
-  node.append(...children);
+  node.append(...children.flatMap((child) => (child instanceof Node ? child : nodesOf(child))));
   return node;
 }
 
 /** Sets text and class only if they have changed: a screen reader would announce an unchanged text again. */
-export function setText(node, text, className = node.className) {
-  if (node.textContent !== String(text)) node.textContent = text;
+export function setText(node, content, className = node.className) {
+  if (node.textContent !== visible(content)) node.replaceChildren(...nodesOf(content));
   if (node.className !== className) node.className = className;
 }
 
@@ -40,6 +41,17 @@ export function showGaps(node, reply) {
 }
 
 /**
+ * Shows why a part of the page could not be loaded.
+ *
+ * @param {HTMLElement} node
+ * @param {Error} error
+ */
+export function showFailure(node, error) {
+  node.hidden = false;
+  setText(node, text`Could not be loaded: ${error.message}.`);
+}
+
+/**
  * A table that reuses its rows when it is updated, so that the focus stays.
  *
  * A column has a `label` and either `text` or `node`. `text(entry)` returns the text of a cell, or `[text, class]`. `node(entry)` creates
@@ -52,15 +64,28 @@ export class Table {
     this.rows = new Map();
     const heads = columns.map(({ label, number }) => el(number ? "th.number" : "th", { scope: "col" }, label));
     this.body = el("tbody");
-    this.table = el("table", {}, el("caption", {}, caption), el("thead", {}, el("tr", {}, ...heads)), this.body);
-    this.empty = el("p.empty", {}, empty);
+    this.table = el("table", { hidden: true }, el("caption", {}, caption), el("thead", {}, el("tr", {}, ...heads)), this.body);
+    this.empty = el("p.empty", { hidden: true }, empty);
     this.gaps = el("p.problem", { hidden: true });
-    parent.replaceChildren(this.gaps, this.table, this.empty);
+    this.note = el("p.note", { hidden: true });
+    parent.replaceChildren(this.gaps, this.table, this.empty, this.note);
   }
 
-  /** @param {object[]} entries @param {Gaps} [reply] the reply that contained the entries */
-  show(entries, reply) {
+  /** Keeps the rows of the last reply, if there was one. @param {Error} error */
+  showFailure(error) {
+    showFailure(this.gaps, error);
+    this.empty.hidden = true;
+  }
+
+  /**
+   * @param {object[]} entries
+   * @param {Gaps} [reply] the reply that contained the entries
+   * @param {string} [note] says what the list leaves out, if it is shortened
+   */
+  show(entries, reply, note = "") {
     showGaps(this.gaps, reply);
+    setText(this.note, note);
+    this.note.hidden = !note;
     this.table.hidden = entries.length === 0;
     this.empty.hidden = entries.length > 0 || !this.gaps.hidden;
     const keys = entries.map(this.keyOf);
@@ -79,7 +104,7 @@ export class Table {
 
   #row(key, first) {
     const updates = [];
-    const cells = this.columns.map(({ label, number, text, node }) => {
+    const cells = this.columns.map(({ label, number, text: textOf, node }) => {
       const cell = el("td", { "data-label": label });
       if (node) {
         const content = node(first);
@@ -89,7 +114,7 @@ export class Table {
         const inner = el("span");
         cell.append(inner);
         updates.push((entry) => {
-          const [value, className = ""] = [text(entry)].flat();
+          const [value, className = ""] = [textOf(entry)].flat();
           setText(inner, value, className);
         });
       }

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
+import { done, run, warning } from "./actions.js";
 import { lockPath } from "./api.js";
 import { duration, el, setText, Table, time } from "./dom.js";
-import { hash, moreButton, ownerText } from "./views.js";
+import { counted, text } from "./text.js";
+import { hash, link, moreButton, owners, ownerText } from "./views.js";
 
 /** The number of past owners that are shown at first. More rows would push the history off the screen. */
 const FIRST_HOLDS = 10;
+
+/** The API has at most this many events and past owners of a lock. */
+const HISTORY_MAX = 100;
 
 const CAUSES = {
   RELEASED: "released",
@@ -18,15 +23,32 @@ const CAUSES = {
 };
 const by = ({ publisher }) => (publisher === "_admin" ? "an operator" : publisher || "the service");
 const revocation = ({ publisher, revokedBy = publisher, reason }) =>
-  ` by ${by({ publisher })}${revokedBy === publisher ? "" : ` (${revokedBy})`}${reason ? `: “${reason}”` : ""}`;
+  text` by ${by({ publisher })}${revokedBy === publisher ? "" : text` (${revokedBy})`}${reason ? text`: “${reason}”` : ""}`;
+
+/** An event with `expiresInMs` ends only a session's hold: the lock stays reserved for its user. */
+function endText(event) {
+  const { previousOwner, cause, expiresInMs } = event;
+  if (expiresInMs) return text`kept for ${previousOwner} for ${duration(expiresInMs)}: ${CAUSES[cause]}`;
+  if (cause === "RELEASED") return text`released by ${previousOwner}`;
+  return text`${previousOwner} lost it: ${CAUSES[cause]}${cause === "REVOKED" ? revocation(event) : ""}`;
+}
 
 const EVENT_TEXTS = {
-  SET: (event) => `set by ${by(event)}, ttl ${event.ttl} s`,
-  ACQUIRED: ({ publisher }) => `acquired by ${publisher}`,
-  RELEASED: (event) => `${event.previousOwner} lost it: ${CAUSES[event.cause]}${event.cause === "REVOKED" ? revocation(event) : ""}`,
-  EXPIRED: ({ previousOwner, cause }) => `${previousOwner} lost it: ${CAUSES[cause]}`,
-  REMOVED: (event) => `removed by ${by(event)}${event.previousOwner ? `, ${event.previousOwner} lost it` : ""}`,
+  SET: (event) => text`set by ${by(event)}, ttl ${event.ttl} s`,
+  ACQUIRED: ({ publisher }) => text`acquired by ${publisher}`,
+  RELEASED: endText,
+  EXPIRED: endText,
+  REMOVED: (event) => text`removed by ${by(event)}${event.previousOwner ? text`, ${event.previousOwner} lost it` : ""}`,
 };
+
+/** The highest fencing token of a lock's owners, or 0 if it is free. An owner who comes later has a higher one. */
+const maxFencingToken = ({ owner, fencingToken, holders = [] }) =>
+  owner ? Math.max(fencingToken, ...holders.map((holder) => holder.fencingToken)) : 0;
+
+/** Says that a list shows only the first of its entries; empty if it shows all. */
+const onlyFirst = ({ length }, total, noun) => (total > length ? `Only the first ${length} of ${counted(total, noun)} are shown.` : "");
+
+const onlyLatest = ({ length }, noun) => (length >= HISTORY_MAX ? `Only the latest ${counted(length, noun)} are shown.` : "");
 
 /** The view of one lock: its owner, its queue, its history, and the actions of an operator. */
 export class LockView {
@@ -35,14 +57,13 @@ export class LockView {
   #holds = [];
   #holdsMax = FIRST_HOLDS;
 
-  /** @param run `(title, text, verb, path, body, asks)` asks for confirmation, sends the request, and refreshes the view */
-  constructor(parent, run) {
+  constructor(parent) {
     this.facts = { owner: el("dd"), note: el("dd"), since: el("dd"), token: el("dd.number"), session: el("dd") };
     Object.assign(this.facts, { expiry: el("dd"), end: el("dd"), ttl: el("dd") });
     this.buttons = {
-      revoke: el("button.danger", { onclick: () => this.#revoke(run) }, "Revoke …"),
-      disconnect: el("button.danger", { onclick: () => this.#disconnect(run) }, "Disconnect the owner …"),
-      remove: el("button.danger", { onclick: () => this.#remove(run) }, "Remove the lock …"),
+      revoke: el("button.danger", { onclick: () => this.#revokeAll() }),
+      disconnect: el("button.danger", { onclick: () => this.#disconnect() }, "Disconnect the owner …"),
+      remove: el("button.danger", { onclick: () => this.#remove() }, "Remove the lock …"),
     };
     this.name = el("h2.lock-name", { id: "lock-title", tabIndex: -1 });
     this.channel = el("a");
@@ -57,6 +78,8 @@ export class LockView {
       ["Hold ends", this.facts.end],
       ["ttl", this.facts.ttl],
     ];
+    const holders = el("div");
+    this.sharing = el("div", { id: "holders" }, el("h3", {}, "Shared by"), holders);
     const queue = el("div");
     const holds = el("div");
     const history = el("div");
@@ -65,6 +88,7 @@ export class LockView {
       this.name,
       el("dl.facts", {}, ...facts.flatMap(([label, value]) => [el("dt", {}, label), value])),
       el("p.buttons", {}, ...Object.values(this.buttons), this.ownerPage),
+      this.sharing,
       el("h3", {}, "Waiting"),
       queue,
       el("h3", {}, "Owners"),
@@ -72,17 +96,35 @@ export class LockView {
       el("h3", {}, "History"),
       history,
     );
-    this.#tables(queue, holds, history);
+    this.#tables(holders, queue, holds, history);
   }
 
-  #tables(queue, holds, history) {
+  #tables(holders, queue, holds, history) {
     const number = true;
+    const revokeButton = (holder) => {
+      const label = `Revoke from ${holder.userId}`;
+      return { node: el("button.small.danger", { onclick: () => this.#revokeFrom(holder), "aria-label": label }, "Revoke …") };
+    };
+    this.holders = new Table(
+      holders,
+      "Shared by",
+      [
+        { label: "User", node: ({ userId }) => link(userId, hash("user", userId)) },
+        { label: "State", text: ({ online }) => (online ? ["online", "good"] : ["offline", "away"]) },
+        { label: "Note", text: ({ note = "" }) => note },
+        { label: "For", number, text: ({ since }) => duration(Date.now() - since) },
+        { label: "Token", number, text: ({ fencingToken }) => fencingToken },
+        { label: "", node: revokeButton },
+      ],
+      ({ fencingToken }) => fencingToken,
+      "",
+    );
     this.queue = new Table(
       queue,
       "Waiting",
       [
         { label: "Position", text: ({ position }) => position },
-        { label: "User", text: ({ userId, online }) => (online ? [userId, "good"] : [`${userId} (offline, skipped)`, "away"]) },
+        { label: "User", text: ({ userId, online }) => (online ? [userId, "good"] : [text`${userId} (offline, skipped)`, "away"]) },
         { label: "Message", text: ({ message = "" }) => message },
         { label: "For", number, text: ({ since }) => duration(Date.now() - since) },
         { label: "Node", text: ({ node }) => node },
@@ -126,69 +168,95 @@ export class LockView {
   show({ channelType, channel, lockName, lock, history, holds }) {
     this.#key = { channelType, channel, lockName };
     this.#lock = lock;
-    setText(this.name, lockName);
-    setText(this.channel, `${channel} (${channelType})`);
+    setText(this.name, text`${lockName}`);
+    setText(this.channel, text`${channel} (${channelType})`);
     this.channel.href = hash("channel", channelType, channel);
-    const owner = lock?.heldBy;
-    setText(this.facts.owner, ...(lock ? ownerText(lock) : ["the lock was removed", "bad"]));
-    setText(this.facts.note, lock?.note ?? "–");
+    const isShared = lock?.holderCount > 1;
+    const owner = isShared ? undefined : lock?.heldBy;
+    const absence = history.length + holds.length > 0 ? "the lock was removed" : "there is no such lock in this channel";
+    setText(this.facts.owner, ...(lock ? ownerText(lock) : [absence, "bad"]));
+    setText(this.facts.note, (owner && lock.note) ?? "–");
     setText(this.facts.since, owner ? `${time(owner.since)}, ${duration(Date.now() - owner.since)} ago` : "–");
     setText(this.facts.token, owner ? lock.fencingToken : "–");
     const session = owner ? `${owner.sessionId} at ${owner.node || "an unknown node"}` : "–";
-    setText(this.facts.session, owner?.takenBy ? `a lease, taken by ${owner.takenBy}` : session);
+    setText(this.facts.session, owner?.takenBy ? text`a lease, taken by ${owner.takenBy}` : session);
     const isExpiring = lock?.expiresInMs !== undefined;
     setText(this.facts.expiry, isExpiring ? `in ${duration(lock.expiresInMs)}` : "–", isExpiring ? "away" : "");
     setText(this.facts.end, lock?.endsInMs ? `in ${duration(lock.endsInMs)}` : "–");
     setText(this.facts.ttl, lock ? `${lock.ttl} s` : "–");
     this.ownerPage.hidden = !owner;
     this.ownerPage.href = hash("user", owner?.userId);
-    this.buttons.revoke.disabled = !owner;
+    setText(this.buttons.revoke, isShared ? "Revoke from all …" : "Revoke …");
+    this.buttons.revoke.disabled = !lock?.owner;
+    this.buttons.disconnect.hidden = isShared;
     this.buttons.disconnect.disabled = !owner;
     this.buttons.remove.disabled = !lock;
-    this.queue.show((lock?.queue ?? []).map((waiter, i) => ({ ...waiter, position: i + 1 })));
+    this.sharing.hidden = !isShared;
+    if (isShared) this.holders.show(lock.holders, undefined, onlyFirst(lock.holders, lock.holderCount, "owner"));
+    const queue = (lock?.queue ?? []).map((waiter, i) => ({ ...waiter, position: i + 1 }));
+    this.queue.show(queue, undefined, onlyFirst(queue, lock?.waiters ?? 0, "waiter"));
     this.#holds = holds;
     this.#showHolds();
-    this.history.show(history);
+    this.history.show(history, undefined, onlyLatest(history, "event"));
   }
 
   #showHolds() {
-    this.holds.show(this.#holds.slice(0, this.#holdsMax));
+    const shown = this.#holds.slice(0, this.#holdsMax);
+    this.holds.show(shown, undefined, onlyLatest(shown, "owner"));
     this.moreHolds.hidden = this.#holds.length <= this.#holdsMax;
   }
 
-  #revoke(run) {
-    const { owner, waiters, holderCount } = this.#lock;
-    const next = waiters ? "The next waiter gets the lock at once." : holderCount > 1 ? "The others keep it." : "The lock becomes free.";
-    run(
-      `Revoke ${this.#key.lockName}?`,
-      `${owner} loses the lock and is notified. ${next} Changes that ${owner} made while holding the lock are not undone.`,
-      "Revoke",
-      lockPath(this.#key, "/revoke"),
-      { owner },
-      { why: true },
-    );
+  #revokeAll() {
+    const lock = this.#lock;
+    const isShared = lock.holderCount > 1;
+    const losers = isShared ? `All ${lock.holderCount} owners lose the lock and are` : text`${lock.owner} loses the lock and is`;
+    const next = lock.queue.some(({ online }) => online) ? "It goes to the next waiter who is online." : "The lock becomes free.";
+    const guard = isShared ? { maxFencingToken: maxFencingToken(lock) } : { fencingToken: lock.fencingToken };
+    this.#revoke(text`${losers} notified. ${next}`, guard);
   }
 
-  #remove(run) {
-    const { owner, waiters } = this.#lock;
-    const loser = owner ? `${owner} loses the lock. ` : "";
-    const refused = waiters ? `${waiters} waiting ${waiters === 1 ? "request is" : "requests are"} refused. ` : "";
-    run(
-      `Remove ${this.#key.lockName}?`,
-      `${loser}${refused}The lock does not exist until a client sets it again.`,
-      "Remove",
-      lockPath(this.#key, "/remove"),
-    );
+  #revokeFrom({ userId, fencingToken }) {
+    const others = this.#lock.holderCount === 2 ? "The other owner keeps" : `The other ${this.#lock.holderCount - 1} owners keep`;
+    this.#revoke(text`${userId} loses the lock and is notified. ${others} it.`, { fencingToken });
   }
 
-  #disconnect(run) {
+  /** @param guard makes the request fail if the owners are no longer those that the dialog names */
+  #revoke(consequence, guard) {
+    run({
+      title: text`Revoke ${this.#key.lockName}?`,
+      consequence: text`${consequence} Changes that were made under the lock are not undone.`,
+      verb: "Revoke",
+      asks: { why: true },
+      path: lockPath(this.#key, "/revoke"),
+      body: guard,
+      outcomeOf: (reply) => done(text`${owners(reply)} lost the lock.`),
+    });
+  }
+
+  #remove() {
+    const { owner, holderCount, waiters } = this.#lock;
+    const losers = owner ? text`${owners(this.#lock)} ${holderCount > 1 ? "lose" : "loses"} the lock. ` : "";
+    const refused = waiters ? `${counted(waiters, "waiting request")} ${waiters === 1 ? "is" : "are"} refused. ` : "";
+    run({
+      title: text`Remove ${this.#key.lockName}?`,
+      consequence: text`${losers}${refused}The lock does not exist until a client sets it again.`,
+      verb: "Remove",
+      path: lockPath(this.#key, "/remove"),
+      body: { maxFencingToken: maxFencingToken(this.#lock) },
+      outcomeOf: (reply) => done(text`The lock is removed.${reply.owner ? text` ${owners(reply)} lost it.` : ""}`),
+    });
+  }
+
+  #disconnect() {
     const { userId, sessionId } = this.#lock.heldBy;
-    run(
-      `Disconnect ${userId}?`,
-      "The session ends, and all its locks are revoked. The client can log in again.",
-      "Disconnect",
-      "disconnect",
-      { sessionId },
-    );
+    run({
+      title: text`Disconnect ${userId}?`,
+      consequence: "The session ends, and all its locks are revoked. The client can log in again.",
+      verb: "Disconnect",
+      path: "disconnect",
+      body: { sessionId },
+      outcomeOf: ({ changed }) =>
+        changed ? done(text`${userId} is disconnected.`) : warning("No session was found, so nothing changed. Revoke the lock instead."),
+    });
   }
 }

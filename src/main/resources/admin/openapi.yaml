@@ -74,6 +74,7 @@ paths:
         - { $ref: "#/components/parameters/inChannel" }
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
+        - { $ref: "#/components/parameters/find" }
         - { $ref: "#/components/parameters/after" }
         - { $ref: "#/components/parameters/limit" }
       responses:
@@ -88,6 +89,7 @@ paths:
         - { $ref: "#/components/parameters/inChannel" }
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
+        - { $ref: "#/components/parameters/find" }
         - name: held
           in: query
           description: Lists only locks that have an owner.
@@ -120,7 +122,7 @@ paths:
       - { $ref: "#/components/parameters/channel" }
       - { $ref: "#/components/parameters/lockName" }
     post:
-      summary: Revoke a lock, so that the next waiter gets it
+      summary: Revoke a lock from all its owners, or from one
       description: Clients get the usual events of a revocation, with the publisher `_admin`.
       requestBody:
         content:
@@ -129,7 +131,9 @@ paths:
               type: object
               additionalProperties: false
               properties:
-                owner: { type: string, description: Revokes the lock only if this user owns it. Otherwise the status is 409. }
+                owner: { type: string, description: Revokes only the grants of this user. The status is 409 if there is none. }
+                fencingToken: { type: integer, minimum: 1, description: Revokes only this grant. The status is 409 if it has ended. }
+                maxFencingToken: { $ref: "#/components/schemas/MaxFencingToken" }
                 revokedBy: { type: string,
                   description: "The operator's name, shown to everybody who gets the event. The default is _admin." }
                 reason: { type: string, maxLength: 200, description: An explanation for the owner and everybody who gets the event. }
@@ -146,7 +150,13 @@ paths:
     post:
       summary: Remove a lock, even if it has an owner or waiters
       requestBody:
-        content: { application/json: { schema: { type: object, additionalProperties: false } } }
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                maxFencingToken: { $ref: "#/components/schemas/MaxFencingToken" }
       responses:
         "200":
           description: The action has taken effect.
@@ -213,10 +223,12 @@ paths:
       summary: End all that a user has, and refuse the tokens that were issued before now
       description: >-
         The user's sessions and waits end, and the user's locks are revoked, kept ones too. The connections are closed with 1000. The request
-        is safe to repeat. The status is 409 if the list of blocked users is full, and 503 while a node runs a release without blocks. With
-        504, some shards have not answered within five seconds. Logins are refused all the same, and those shards follow when they are back.
+        is safe to repeat. The status is 409 if the list of blocked users is full, and 503 if the node reaches no shard. With 504, some shards
+        have not answered within five seconds. Once any shard has, logins are refused, and the others follow when they are back.
         With 16 shards the list has room for about 4,500 users, and with twice as many shards for half as many. Blocks survive whatever
         locks survive.
+
+        Without `force`, the status is 409 for an unknown user id that begins or ends with a space or an invisible character.
 
         For a token without `iat`, the service estimates the time of issue from `exp`, assuming the same lifetime as the tokens of the
         user's sessions. If the user had no session, every token without `iat` is refused; `/disconnect` then refuses no token.
@@ -230,6 +242,7 @@ paths:
                 banSeconds: { type: integer, minimum: 0, maximum: 31536000, description: "Refuses every login for this long, with any token." }
                 revokedBy: { type: string, description: The operator's name for the events of the revoked locks. The default is _admin. }
                 reason: { type: string, maxLength: 200, description: An explanation for the same events. }
+                force: { $ref: "#/components/schemas/Force" }
       responses:
         "200":
           description: All shards have evicted the user and stored the block.
@@ -331,8 +344,15 @@ paths:
         schema: { type: string }
     post:
       summary: Drain a node, so that it serves no clients until it restarts
+      description: Without `force`, the status is 409 if no other node serves clients, or if the node is not `stoppable`.
       requestBody:
-        content: { application/json: { schema: { type: object, additionalProperties: false } } }
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                force: { $ref: "#/components/schemas/Force" }
       responses:
         "200":
           description: The node has started to drain.
@@ -348,9 +368,16 @@ paths:
       summary: Move all replicas off a node, so that it can be stopped permanently
       description: >-
         The move continues in the background, and the node's `shards` in `/nodes` shows what is left. The request is safe to repeat. A node
-        that restarts is no longer marked for removal.
+        that restarts is no longer marked for removal. The status is 409 if a shard would lose its majority, and without `force` also if
+        fewer than three running nodes would remain.
       requestBody:
-        content: { application/json: { schema: { type: object, additionalProperties: false } } }
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                force: { $ref: "#/components/schemas/Force" }
       responses:
         "200":
           description: The nodes have been notified.
@@ -446,6 +473,13 @@ components:
       in: query
       description: Matches part of the channel name. For locks, it also matches part of the lock name or the owner.
       schema: { type: string, maxLength: 256 }
+    find:
+      name: find
+      in: query
+      description: >-
+        Instead of `contains`, a search for people. It ignores letter case and surrounding spaces, and also matches `CHANNEL/LOCK` and
+        waiters.
+      schema: { type: string, maxLength: 256 }
     after:
       name: after
       in: query
@@ -459,7 +493,7 @@ components:
     Refused:
       description: >-
         The request failed. 400: it is invalid. 401: the token is missing or wrong. 403: it is not allowed from this address or page. 404:
-        the object was not found. 405: the method is wrong. 408: the body arrived too slowly. 409: the lock has a different owner. 413: the
+        the object was not found. 405: the method is wrong. 408: the body arrived too slowly. 409: the present state does not allow it. 413: the
         body is too large. 415: the body is not JSON. 503: the request had no effect and can be retried. 504: its outcome is unknown.
       content: { application/json: { schema: { $ref: "#/components/schemas/Error" } } }
   schemas:
@@ -469,6 +503,15 @@ components:
       required: [error]
       properties:
         error: { type: string, description: "What went wrong, and how to fix it." }
+        canForce: { type: boolean, description: Present if the field `force` overrides the refusal. }
+    Force: { type: boolean, default: false, description: Overrides a refusal that has `canForce`. }
+    Changed: { type: boolean, description: False if there was nothing to do. }
+    MaxFencingToken:
+      type: integer
+      minimum: 0
+      description: >-
+        The highest fencing token of the owners that you have seen, or 0 if the lock was free. The status is 409 if somebody has acquired
+        the lock since. Of a shared lock, only the first 100 owners count.
     Complete:
       type: boolean
       description: >-
@@ -774,6 +817,8 @@ components:
         channel: { type: string }
         channelType: { type: string, enum: [MESSAGE, STREAM] }
         lockName: { type: string }
+        owner: { type: string, description: "The owner just before the removal, if there was one." }
+        holderCount: { type: integer, description: "How many sessions owned the lock, if it was shared." }
     Activity:
       type: object
       additionalProperties: false
@@ -799,10 +844,11 @@ components:
     Attention:
       type: object
       additionalProperties: false
-      required: [deadlocks, queues, holds, complete, missingShards, silentNodes]
+      required: [deadlocks, queues, contended, holds, complete, missingShards, silentNodes]
       properties:
         deadlocks: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
         queues: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
+        contended: { type: array, description: The longest holds that somebody waits for., items: { $ref: "#/components/schemas/LockSummary" } }
         holds: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
@@ -812,6 +858,7 @@ components:
       additionalProperties: false
       required: [channel, channelType]
       properties:
+        changed: { $ref: "#/components/schemas/Changed" }
         channel: { type: string }
         channelType: { type: string, enum: [MESSAGE, STREAM] }
     Usage:
@@ -904,6 +951,7 @@ components:
       required: [sessions, block, complete, missingShards, silentNodes]
       properties:
         sessions: { type: integer, description: The number of ended sessions. }
+        known: { type: boolean, description: "False if no sessions, locks, storage or recent work were found. The id may be mistyped." }
         block: { $ref: "#/components/schemas/Block" }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
@@ -913,12 +961,14 @@ components:
       additionalProperties: false
       required: [userId]
       properties:
+        changed: { $ref: "#/components/schemas/Changed" }
         userId: { type: string }
     Disconnected:
       type: object
       additionalProperties: false
       required: [disconnected, complete, missingShards, silentNodes]
       properties:
+        changed: { $ref: "#/components/schemas/Changed" }
         disconnected: { type: integer, description: "The number of ended sessions." }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
@@ -929,6 +979,7 @@ components:
       required: [node, draining]
       properties:
         node: { type: string }
+        changed: { $ref: "#/components/schemas/Changed" }
         draining: { type: boolean }
     Leaving:
       type: object
@@ -936,6 +987,7 @@ components:
       required: [node, leaving, complete, missingShards, silentNodes]
       properties:
         node: { type: string }
+        changed: { $ref: "#/components/schemas/Changed" }
         leaving: { type: boolean }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
@@ -976,7 +1028,10 @@ components:
                 enum: [revoke, remove, disconnect, sign_out, unblock, delete_storage, skip_event, resend_event, drain, remove_node,
                   init, resume_grants]
               target: { type: string }
-              result: { type: string, description: "Either `done`, or the reason for the failure." }
+              result: { type: string, description: "Either `done`, `nothing changed`, or the reason for the failure." }
+              owner: { type: string, description: Who lost the lock by a revocation or a removal. }
+              holderCount: { type: integer, description: "How many sessions lost it, if it was shared." }
+              force: { description: Whether the operator asked to override a refusal. }
               revokedBy: { type: string, description: "The name that the operator gave." }
               reason: { type: string, description: "The reason that the operator gave." }
               banSeconds: { description: The length of the ban that was asked for. }

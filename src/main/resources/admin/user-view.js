@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { el, setText, Table, time } from "./dom.js";
+import { counted, text } from "./text.js";
 import { channelsTable, hash, link, locksTable } from "./views.js";
 
 /** A user who has reached this percentage of a limit needs attention. */
@@ -14,7 +16,7 @@ const nearestLimit = ({ limitPercent, nearestLimit: setting }) =>
   limitPercent < 1 ? ["–", "quiet"] : [`${Math.round(limitPercent)}% of ${setting}`, limitPercent < NEAR_LIMIT_PERCENT ? "" : "bad"];
 
 const blockText = ({ bannedUntil, requiresIat }) => {
-  if (bannedUntil > Date.now()) return [`every login until ${time(bannedUntil)}`, "bad"];
+  if (bannedUntil > Date.now()) return [`banned: every login until ${time(bannedUntil)}`, "bad"];
   return [requiresIat ? "earlier tokens, and all without iat" : "earlier tokens", "away"];
 };
 
@@ -38,27 +40,37 @@ export function blocksTable(parent) {
     { label: "Signed out", text: ({ since }) => time(since) },
     { label: "Refuses", text: blockText },
     { label: "Block ends", text: ({ until }) => time(until) },
-    { label: "Reason", text: ({ revokedBy, reason }) => [revokedBy, reason].filter(Boolean).join(": ") },
+    { label: "Reason", text: ({ revokedBy, reason }) => (revokedBy && reason ? text`${revokedBy}: ${reason}` : revokedBy || reason || "") },
   ];
   return new Table(parent, "Blocked users", columns, ({ userId }) => userId, "Not blocked.");
+}
+
+const USAGE_COUNTS = ["sessions", "locks", "waiters", "bytes", "work", "refusals"];
+const UNKNOWN_USER = "No sessions, locks or storage of this user were found. Unless the user is offline, check the id.";
+
+function signOutOutcome({ block, sessions, known }) {
+  const { userId, bannedUntil } = block;
+  const state = bannedUntil ? text`“${userId}” is banned until ${time(bannedUntil)}.` : text`“${userId}” is signed out.`;
+  return known ? done(text`${state} ${counted(sessions, "session")} ended.`) : warning(text`${state} ${UNKNOWN_USER}`);
 }
 
 /** The view of one user: what the user has, and the actions of an operator. */
 export class UserView {
   #userId;
 
-  /** @param run `(title, text, verb, path, body, asks)` asks for confirmation, sends the request, and refreshes the view */
-  constructor(parent, run) {
+  constructor(parent) {
     const [usage, block, locks, channels] = [el("div"), el("div"), el("div"), el("div")];
     this.name = el("h2.lock-name", { id: "user-title", tabIndex: -1 });
-    this.unblock = el("button", { onclick: () => this.#unblock(run) }, "Unblock …");
+    this.unblock = el("button", { onclick: () => this.#unblock() }, "Unblock …");
+    this.unknown = el("p.note", {}, UNKNOWN_USER);
     this.moreLocks = el("p.problem", {}, "The user may have more locks: too many locks have this id in their name, channel or owner.");
     this.moreChannels = el("p.quiet", {}, "There are more. The command “channels list --written-by” prints them all.");
     parent.replaceChildren(
       el("p", {}, el("a", { href: "#/" }, "← Overview")),
       this.name,
+      this.unknown,
       usage,
-      el("p.buttons", {}, el("button.danger", { onclick: () => this.#signOut(run) }, "Sign out …"), this.unblock),
+      el("p.buttons", {}, el("button.danger", { onclick: () => this.#signOut() }, "Sign out or ban …"), this.unblock),
       el("h3", {}, "Block"),
       block,
       el("h3", {}, "Locks"),
@@ -71,14 +83,15 @@ export class UserView {
     this.usage = usersTable(usage, "Usage", "");
     this.block = blocksTable(block);
     this.locks = locksTable(locks);
-    this.channels = channelsTable(channels, run);
+    this.channels = channelsTable(channels);
   }
 
   show(usage, locks, channels) {
     const { user, block } = usage;
     const { userId } = user;
     this.#userId = userId;
-    setText(this.name, userId);
+    setText(this.name, text`${userId}`);
+    this.unknown.hidden = !usage.complete || Boolean(block) || USAGE_COUNTS.some((field) => user[field] > 0);
     this.unblock.disabled = !block;
     this.usage.show([user], usage);
     this.block.show(block ? [block] : [], block ? undefined : usage);
@@ -89,19 +102,25 @@ export class UserView {
     this.moreChannels.hidden = !channels.next;
   }
 
-  #signOut(run) {
-    run(
-      `Sign ${this.#userId} out?`,
-      "All sessions and waits end, and all locks are revoked, kept ones too. Tokens that were issued before now are refused.",
-      "Sign out",
-      apiPath("users/{userId}/sign-out", { userId: this.#userId }),
-      {},
-      { why: true, ban: true },
-    );
+  #signOut() {
+    run({
+      title: text`Sign “${this.#userId}” out?`,
+      consequence: "All sessions and waits end, and all locks are revoked, kept ones too. Tokens that were issued before now are refused.",
+      verb: "Sign out",
+      asks: { why: true, ban: true },
+      path: apiPath("users/{userId}/sign-out", { userId: this.#userId }),
+      outcomeOf: signOutOutcome,
+    });
   }
 
-  #unblock(run) {
-    const path = apiPath("users/{userId}/unblock", { userId: this.#userId });
-    run(`Unblock ${this.#userId}?`, "The ban ends, and earlier tokens are accepted again.", "Unblock", path);
+  #unblock() {
+    run({
+      title: text`Unblock “${this.#userId}”?`,
+      consequence: "Any ban ends, and earlier tokens are accepted again.",
+      verb: "Unblock",
+      path: apiPath("users/{userId}/unblock", { userId: this.#userId }),
+      outcomeOf: ({ userId, changed }) =>
+        changed ? done(text`“${userId}” is unblocked.`) : warning(text`“${userId}” was not blocked, so nothing changed.`),
+    });
   }
 }

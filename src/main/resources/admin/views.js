@@ -1,16 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
+import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { byId, duration, el, setText, Table, time } from "./dom.js";
+import { counted, text } from "./text.js";
 
-export const link = (text, href) => ({ node: el("a", { href }, text) });
+export const link = (label, href) => ({ node: el("a", { href }, label) });
 export const hash = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
 const place = ({ channelType, channel, lockName = "" }) => JSON.stringify([channelType, channel, lockName]);
 const channelColumn = { label: "Channel", node: ({ channelType, channel }) => link(channel, hash("channel", channelType, channel)) };
 const type = { label: "Type", text: ({ channelType }) => channelType };
 
-export const ownerText = ({ owner, ownerOnline, holderCount = 1 }) => {
-  const others = holderCount > 1 ? ` and ${holderCount - 1} more` : "";
-  return owner === "" ? ["free", "quiet"] : ownerOnline ? [owner + others, "good"] : [`${owner} (offline)${others}`, "away"];
+/** The owners of a lock, or those who have lost it: "alice", or "alice and 2 more". */
+export const owners = ({ owner, holderCount = 1 }) => (holderCount > 1 ? text`${owner} and ${holderCount - 1} more` : text`${owner}`);
+
+export const ownerText = (lock) => {
+  if (lock.owner === "") return ["free", "quiet"];
+  return lock.ownerOnline ? [owners(lock), "good"] : [owners({ ...lock, owner: text`${lock.owner} (offline)` }), "away"];
 };
 
 const LOCK_COLUMNS = [
@@ -29,7 +34,7 @@ export function locksTable(parent) {
 /** A lock needs attention once it has been held for this long. */
 const LONG_HOLD_MS = 60_000;
 
-/** A queue needs attention from this length on. If fewer waiters wait for a long time, the lock is listed as a long hold anyway. */
+/** A queue needs attention from this length on. A shorter one is listed once its lock has been held for long. */
 const LONG_QUEUE_WAITERS = 5;
 
 export function attentionTable() {
@@ -37,14 +42,28 @@ export function attentionTable() {
   return new Table(byId("attention"), "Locks that need attention", columns, place, "No deadlocks, long queues or long holds.");
 }
 
-/** The locks that need attention, each once, the most urgent first. */
-export function attentionRows({ deadlocks, queues, holds }) {
-  const rows = [
-    ...deadlocks.map((lock) => ({ ...lock, why: ["deadlock", "bad"] })),
-    ...queues.filter(({ waiters }) => waiters >= LONG_QUEUE_WAITERS).map((lock) => ({ ...lock, why: ["long queue", "away"] })),
-    ...holds.filter(({ since }) => Date.now() - since >= LONG_HOLD_MS).map((lock) => ({ ...lock, why: "long hold" })),
-  ];
+/** The API lists at most this many locks of each kind. */
+const ATTENTION_KIND_MAX = 5;
+
+const isLongHold = ({ since }) => Date.now() - since >= LONG_HOLD_MS;
+
+/** The locks that need attention, as one list for each reason, the most urgent first. */
+const attentionLists = ({ deadlocks, contended, queues, holds }) => [
+  deadlocks.map((lock) => ({ ...lock, why: ["deadlock", "bad"] })),
+  contended.filter(isLongHold).map((lock) => ({ ...lock, why: ["long hold, others wait", "away"] })),
+  queues.filter(({ waiters }) => waiters >= LONG_QUEUE_WAITERS).map((lock) => ({ ...lock, why: ["long queue", "away"] })),
+  holds.filter(isLongHold).map((lock) => ({ ...lock, why: "long hold" })),
+];
+
+/** The locks that need attention, each once. */
+export function attentionRows(reply) {
+  const rows = attentionLists(reply).flat();
   return rows.filter((row, i) => rows.findIndex((other) => place(other) === place(row)) === i);
+}
+
+export function attentionNote(reply) {
+  const isAnyFull = attentionLists(reply).some(({ length }) => length === ATTENTION_KIND_MAX);
+  return isAnyFull ? `There may be more: only the worst ${ATTENTION_KIND_MAX} of each kind are shown.` : "";
 }
 
 /** A webhook is reported as behind from this delay on. A shorter delay is normal after a retry or a change of leader. */
@@ -54,17 +73,23 @@ const WEBHOOK_BEHIND_MS = 10_000;
 export function showWebhooks(shards) {
   const delayMs = Math.max(0, ...shards.map(({ webhookDelayMs }) => webhookDelayMs));
   const backlog = shards.reduce((sum, { webhookBacklog }) => sum + webhookBacklog, 0);
-  const text = `A webhook is ${duration(delayMs)} behind. Undelivered events: ${backlog}. The log event webhook-failed says why.`;
-  setText(byId("webhook-behind"), text);
+  const message = `A webhook is ${duration(delayMs)} behind. Undelivered events: ${backlog}. The log event webhook-failed says why.`;
+  setText(byId("webhook-behind"), message);
   byId("webhook-behind").hidden = delayMs < WEBHOOK_BEHIND_MS;
 }
 
-/** @param run asks for confirmation and sends a request */
-export function channelsTable(parent, run) {
-  const deleteStorage = (key) => {
-    const text = "All its keys are deleted, whoever wrote them. Subscribers are told. The locks of the channel stay.";
-    run(`Delete the storage of ${key.channel}?`, text, "Delete", apiPath("channels/{channelType}/{channel}/delete-storage", key));
-  };
+function deleteStorage(key) {
+  run({
+    title: text`Delete the storage of ${key.channel}?`,
+    consequence: "All its keys are deleted, whoever wrote them. Subscribers are told. The locks of the channel stay.",
+    verb: "Delete",
+    path: apiPath("channels/{channelType}/{channel}/delete-storage", key),
+    outcomeOf: ({ changed }) =>
+      changed ? done(text`The storage of ${key.channel} is deleted.`) : warning("The storage was already empty, so nothing changed."),
+  });
+}
+
+export function channelsTable(parent) {
   const deleteButton = (key) => {
     const label = `Delete storage of ${key.channel}`;
     const node = el("button.small.danger", { onclick: () => deleteStorage(key), "aria-label": label }, "Delete storage …");
@@ -107,6 +132,8 @@ function nodeState({ answers, ready, status, why, problems: all = [], leaving, s
   return all.some(({ condition }) => condition === "disk_slow") ? ["ready, but its disk is slow", "away"] : ["ready", "good"];
 }
 
+const isDraining = ({ condition }) => condition === "draining";
+
 const isFullyReady = ({ ready, status }) => ready && status !== "limited";
 
 /** A node's state without durations, which would change at each refresh and make a screen reader announce the text again. */
@@ -115,7 +142,29 @@ const steadyState = (node) => {
   return reason && !node.leaving ? `${node.status}: ${reason}` : nodeState(node)[0];
 };
 
-export function nodesTable(drain, remove) {
+function drain(node) {
+  run({
+    title: `Drain ${node}?`,
+    consequence:
+      "The node hands over its shards and disconnects its clients, which reconnect to other nodes. It serves no clients until it restarts.",
+    verb: "Drain",
+    path: apiPath("nodes/{node}/drain", { node }),
+    outcomeOf: ({ changed }) => (changed ? done(`${node} is draining.`) : warning(`${node} was already draining, so nothing changed.`)),
+  });
+}
+
+function remove(node) {
+  run({
+    title: `Remove ${node}?`,
+    consequence:
+      "Its replicas move to other nodes while it keeps serving clients. You can then shut it down for good. A restart cancels the removal.",
+    verb: "Remove",
+    path: apiPath("nodes/{node}/remove", { node }),
+    outcomeOf: ({ changed }) => (changed ? done(`${node} is leaving.`) : warning(`${node} was already leaving, so nothing changed.`)),
+  });
+}
+
+export function nodesTable() {
   const button = (verb, onclick, isDisabled) => ({ node }) => {
     const element = el("button.small.danger", { onclick: () => onclick(node), "aria-label": `${verb} ${node}` }, `${verb} …`);
     return { node: element, update: (entry) => (element.disabled = isDisabled(entry)) };
@@ -131,7 +180,7 @@ export function nodesTable(drain, remove) {
       { label: "Connections", number: true, text: ({ connections = "" }) => connections },
       { label: "Over HTTP", number: true, text: ({ httpConnections = "" }) => httpConnections },
       { label: "Clients, management", text: ({ clientsUrl = "", managementUrl = "" }) => `${clientsUrl} ${managementUrl}`.trim() },
-      { label: "", node: button("Drain", drain, ({ answers, why }) => !answers || why === "draining") },
+      { label: "", node: button("Drain", drain, ({ answers, problems: all = [] }) => !answers || all.some(isDraining)) },
       { label: "", node: button("Remove", remove, ({ leaving }) => leaving) },
     ],
     ({ node, address }) => `${node} ${address}`,
@@ -165,17 +214,30 @@ export function shardsTable() {
   );
 }
 
+/** The API records a ban as a sign-out with a duration. */
+function actionText({ action, banSeconds, force }) {
+  const name = action === "sign_out" && banSeconds > 0 ? `ban for ${duration(1000 * banSeconds)}` : action.replace("_", " ");
+  return force ? `${name} (forced)` : name;
+}
+
+function resultText(action) {
+  if (action.result === "done") return [action.owner ? text`done: ${owners(action)} lost the lock` : "done", "good"];
+  return [action.result, action.result === "nothing changed" ? "away" : "bad"];
+}
+
+const actorText = ({ revokedBy, who, from, node }) => text`${revokedBy ? text`${revokedBy}, ` : ""}${who} from ${from}, at ${node}`;
+
 export function actionsTable() {
   return new Table(
     byId("actions"),
     "Operator actions",
     [
       { label: "When", text: ({ timestamp }) => time(timestamp) },
-      { label: "What", text: ({ action }) => action },
+      { label: "What", text: actionText },
       { label: "To", text: ({ target }) => target },
       { label: "Reason", text: ({ reason = "" }) => reason },
-      { label: "Result", text: ({ result }) => [result, result === "done" ? "good" : "bad"] },
-      { label: "By", text: ({ revokedBy, who, from, node }) => `${revokedBy ? `${revokedBy}, ` : ""}${who} from ${from}, at ${node}` },
+      { label: "Result", text: resultText },
+      { label: "By", text: actorText },
     ],
     ({ timestamp, node, action, target }) => `${timestamp} ${node} ${action} ${target}`,
     "No actions since the nodes started.",
@@ -185,42 +247,60 @@ export function actionsTable() {
 /** The conditions of a ready node that need an operator. */
 const WARNINGS = ["disk_slow", "other_cluster"];
 
-/** The problems of the cluster, the worst first. */
-function problems(nodes, shards) {
-  const withoutLeader = shards.shards.filter(({ leader }) => leader === "").length;
-  const replicas = shards.shards.flatMap(({ replicas: all }) => all);
-  const thin = shards.shards.filter(({ replicas: all }) => all.length < Math.min(REPLICAS, nodes.size)).length;
+/** The problems of the shards, the worst first. */
+function shardProblems(shards, nodeCount) {
+  const withoutLeader = shards.filter(({ leader }) => leader === "").length;
+  const replicas = shards.flatMap(({ replicas: all }) => all);
+  const thin = shards.filter(({ replicas: all }) => all.length < Math.min(REPLICAS, nodeCount)).length;
   const behind = replicas.filter(({ lag }) => lag > LAG_MAX).length;
   const learning = replicas.filter(({ votes }) => !votes).length;
   return [
-    !nodes.majority && `${nodes.askedNode} cannot reach a quorum of nodes: check the network between them.`,
-    withoutLeader > 0 && `${withoutLeader} of ${shards.shards.length} shards have no leader: requests for their locks are refused.`,
+    withoutLeader > 0 && `${withoutLeader} of ${shards.length} shards have no leader: requests for their locks are refused.`,
     thin > 0 && `${thin} shards are missing a replica: start the nodes that are down, or add one.`,
-    ...nodeRows(nodes).filter((node) => !isFullyReady(node) || node.leaving).map((node) => `${node.node}: ${steadyState(node)}.`),
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
-    ...nodeRows(nodes).flatMap(({ node, problems: all = [] }) =>
+  ];
+}
+
+/** The conditions in which a node has no cluster to report on. Advice about quorums and shards would only mislead. */
+const WITHOUT_CLUSTER = ["no_cluster", "replaced", "second_cluster"];
+
+/** The problems of the cluster. Those that the nodes report come first, because they name the cause. */
+function problems(nodes, shards) {
+  const rows = nodeRows(nodes);
+  const ofNodes = rows.filter((node) => !isFullyReady(node) || node.leaving).map((node) => `${node.node}: ${steadyState(node)}.`);
+  const asked = rows.find(({ node }) => node === nodes.askedNode);
+  if (asked?.problems?.some(({ condition }) => WITHOUT_CLUSTER.includes(condition))) return ofNodes;
+  return [
+    ...ofNodes,
+    !nodes.majority && `${nodes.askedNode} cannot reach a quorum of nodes: start those that are down, or check the network.`,
+    ...(shards ? shardProblems(shards, nodes.size) : ["The state of the shards could not be loaded."]),
+    rows.filter(({ leaving }) => !leaving).length === 2 && "With only two nodes, the failure of either stops all shards: add a third.",
+    ...rows.flatMap(({ node, problems: all = [] }) =>
       all.filter(({ condition }) => WARNINGS.includes(condition)).map(({ reason }) => `${node}: ${reason}.`)
     ),
     ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes agree.`),
   ].filter(Boolean);
 }
 
-/** Shows whether the cluster is healthy, with its problems. */
+/** Shows whether the cluster is healthy, with its problems. @param {object[]} [shards] none if they could not be loaded */
 export function showHealth(nodes, shards) {
   const found = problems(nodes, shards);
+  const ready = `${nodes.nodes.filter(isFullyReady).length} of ${counted(nodes.size, "node")} ready`;
+  const led = shards ? `, ${shards.filter(({ leader }) => leader).length} of ${counted(shards.length, "shard")} with a leader` : "";
+  showVerdict(found.length ? "The cluster has problems" : "The cluster is healthy", ` · ${ready}${led}`, found);
+}
+
+/** @param {string} summary @param {string} detail @param {string[]} found the problems */
+export function showVerdict(summary, detail, found) {
   const verdict = byId("verdict");
-  const summary = found.length ? "The cluster has problems" : "The cluster is healthy";
-  const detail = `${nodes.nodes.filter(isFullyReady).length} of ${nodes.size} nodes ready, ${
-    shards.shards.filter(({ leader }) => leader).length
-  } of ${shards.shards.length} shards with a leader`;
-  const text = [summary, detail, ...found].join("|");
-  if (verdict.dataset.text === text) return;
-  verdict.dataset.text = text;
+  const content = [summary, detail, ...found].join("|");
+  if (verdict.dataset.text === content) return;
+  verdict.dataset.text = content;
   verdict.className = found.length ? "verdict ill" : "verdict";
   verdict.replaceChildren(
     el(found.length ? "b.bad" : "b.good", {}, summary),
-    ` · ${detail}`,
+    detail,
     ...(found.length ? [el("ul", {}, ...found.map((sentence) => el("li", {}, sentence)))] : []),
   );
 }

@@ -179,8 +179,8 @@ final class AdminApiOptions extends ConsoleCommand {
         try {
             JsonObject body = new JsonObject(response.body());
             if (response.status() != 200) {
-                throw new FailedException(
-                        body.getString("error", "the node responded with HTTP status " + response.status()));
+                String error = body.getString("error", "the node responded with HTTP status " + response.status());
+                throw new FailedException(body.getBoolean("canForce", false) ? error + " (--force overrides this)" : error);
             }
             return body;
         } catch (DecodeException e) {

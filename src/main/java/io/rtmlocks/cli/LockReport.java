@@ -35,6 +35,10 @@ record LockReport(ConsoleCommand command) {
                         textOf(waiter, "sessionId"),
                         textOf(waiter, "node"),
                         textOf(waiter, "message")));
+        int unlisted = lock == null ? 0 : lock.getInteger("waiters") - lock.getJsonArray("queue").size();
+        if (unlisted > 0) {
+            command.out().println("and " + unlisted + " more waiting");
+        }
         printList(
                 List.of("OWNER", "FROM", "UNTIL", "ENDED", "TOKEN"),
                 objects(reply, "holds"),
@@ -124,6 +128,13 @@ record LockReport(ConsoleCommand command) {
         }
         if (event.getString("previousOwner", "").isEmpty()) {
             return "";
+        }
+        if (event.containsKey("expiresInMs")) {
+            long seconds = event.getLong("expiresInMs") / MILLIS_PER_SECOND;
+            return "kept for " + textOf(event, "previousOwner") + " for " + seconds + " s: " + textOf(event, "cause");
+        }
+        if (event.getString("cause", "").equals("RELEASED")) {
+            return textOf(event, "previousOwner") + " released it";
         }
         String revokedBy = event.getString("revokedBy", "");
         String reason = event.getString("reason", "");

@@ -62,6 +62,12 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                         "Only locks whose channel, name or owner contains this text, or the user who has leased them.")
         private @Nullable String contains;
 
+        @Option(
+                names = "--find",
+                paramLabel = "TEXT",
+                description = "Like --contains, but ignores letter case, and also matches CHANNEL/LOCK and waiters.")
+        private @Nullable String find;
+
         @Option(names = "--held", description = "Only locks that have an owner.")
         private boolean heldOnly;
 
@@ -77,7 +83,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             String byChannel =
                     channel == null ? "" : "&channel=" + urlEncode(channel) + "&channelType=" + channelType(stream);
             String byText = contains == null ? "" : "&contains=" + urlEncode(contains);
-            return "held=" + heldOnly + byChannel + byText;
+            String byLooseText = find == null ? "" : "&find=" + urlEncode(find);
+            return "held=" + heldOnly + byChannel + byText + byLooseText;
         }
     }
 
@@ -265,6 +272,9 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--owner", paramLabel = "USER", description = "Revoke only if this user owns the lock.")
                     @Nullable
                     String owner,
+            @Option(names = "--fencing-token", paramLabel = "N", description = "Revoke only the grant that has this fencing token.")
+                    @Nullable
+                    Long fencingToken,
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to show to the owner.") @Nullable
                     String reason,
             @Option(
@@ -278,7 +288,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         String path = target.path("/revoke");
         JsonObject body =
-                new JsonObject().put("owner", owner).put("reason", reason).put("revokedBy", revokedBy);
+                new JsonObject().put("owner", owner).put("fencingToken", fencingToken).put("reason", reason).put("revokedBy", revokedBy);
         // Leave out the options that were not given, because a node of an earlier release refuses unknown fields.
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject response = admin.post(path, body);

@@ -99,17 +99,18 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
                 "Moves all replicas off a node, and reports when it can be shut down permanently.",
                 "The node keeps serving its clients in the meantime. This also works for a node that is down."
                         + " You can interrupt the command and run it again.",
-                "The command refuses to leave a shard without a majority."
+                "The command refuses to leave a shard without a majority, or fewer than three running nodes."
             },
             footer = {"", "Example: rtm-locks nodes remove node-4"})
     void remove(
             @Mixin AdminApiOptions admin,
+            @Option(names = "--force", description = "Remove the node even if fewer than three running nodes remain.") boolean isForced,
             @Parameters(paramLabel = "NAME", description = "The node's node.name.") String name)
             throws FailedException, InterruptedException {
         JsonObject node = find(admin, name)
                 .orElseThrow(() -> new FailedException(
                         "The cluster has no node named " + name + ". Run nodes list to see all names."));
-        requestRemoval(admin, name);
+        requestRemoval(admin, name, isForced);
         int idlePolls = 0;
         for (Set<Integer> left = shardsOf(node); !left.isEmpty(); ) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
@@ -118,15 +119,15 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             idlePolls = now.equals(left) ? idlePolls + 1 : 0;
             left = now;
             if (idlePolls % IDLE_POLLS_MAX == IDLE_POLLS_MAX - 1) {
-                requestRemoval(admin, name);
+                requestRemoval(admin, name, isForced);
             }
         }
         out().println(name + " has no replicas left and can be shut down permanently.");
     }
 
-    private static void requestRemoval(AdminApiOptions admin, String name)
+    private static void requestRemoval(AdminApiOptions admin, String name, boolean isForced)
             throws FailedException, InterruptedException {
-        admin.post(AdminApiOptions.path("nodes/{node}/remove", name), new JsonObject());
+        admin.post(AdminApiOptions.path("nodes/{node}/remove", name), isForced ? JsonObject.of("force", true) : new JsonObject());
     }
 
     /** The shards of which the node still has a replica. */

@@ -132,23 +132,28 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                             description = "Who is signing the user out. Clients see this name.")
                     @Nullable
                     String revokedBy,
+            @Option(names = "--force", description = "Accept an unknown user id that begins or ends with a space.") boolean isForced,
             @Parameters(paramLabel = "USER", description = "The user id.") String userId,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json)
             throws FailedException, InterruptedException {
         Long banSeconds = ban == null ? null : Math.max(1, ban.toSeconds());
-        JsonObject body = JsonObject.of("banSeconds", banSeconds, "reason", reason, "revokedBy", revokedBy);
+        JsonObject body = JsonObject.of("banSeconds", banSeconds, "reason", reason, "revokedBy", revokedBy, "force", isForced ? true : null);
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject reply = admin.post(path("users/{userId}/sign-out", userId), body);
         JsonObject block = reply.getJsonObject("block");
+        if (!reply.getBoolean("known", true)) {
+            err().println("No sessions, locks or storage of '" + userId + "' were found. Unless the user is offline, check the id.");
+        }
         if (json) {
             out().printJson(reply);
             return;
         }
         Gaps gaps = Gaps.of(reply);
-        out().println(userId + " is signed out. Sessions ended: " + reply.getInteger("sessions")
+        boolean isBanned = block.containsKey("bannedUntil");
+        out().println(userId + (isBanned ? " is banned." : " is signed out.") + " Sessions ended: " + reply.getInteger("sessions")
                 + (gaps.isComplete() ? "." : " or more (" + gaps.reason() + ")."));
         out().println(
-                        block.containsKey("bannedUntil")
+                        isBanned
                                 ? "Every login is refused until " + LockReport.time(block, "bannedUntil") + "."
                                 : "The user can log in again with a new token"
                                         + (block.getBoolean("requiresIat") ? " that has the claim iat." : "."));
@@ -183,7 +188,7 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
     void unblock(
             @Mixin AdminApiOptions admin, @Parameters(paramLabel = "USER", description = "The user id.") String userId)
             throws FailedException, InterruptedException {
-        admin.post(path("users/{userId}/unblock", userId), new JsonObject());
-        out().println(userId + " is no longer blocked.");
+        JsonObject reply = admin.post(path("users/{userId}/unblock", userId), new JsonObject());
+        out().println(userId + (reply.getBoolean("changed", true) ? " is no longer blocked." : " was not blocked."));
     }
 }

@@ -17,7 +17,9 @@ public record BlockResult(Outcome outcome, @Nullable UserBlock block, int missin
         DONE,
         /** Some shards have not confirmed the block. When they are back, they get it from any gateway that has it. */
         UNCONFIRMED,
-        /** The gateway has not reached a shard since it started. */
+        /** No shard has confirmed the block. It takes effect only if a shard still commits it. */
+        UNKNOWN,
+        /** The gateway reaches no shard. */
         UNAVAILABLE,
         /** There is no room for one more block. */
         FULL,

@@ -22,8 +22,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A sign-out is recorded as a <em>block</em> ({@link UserBlock}), which says which of the user's logins are refused. Each shard evicts
  * the user when it applies the block, and from then on accepts the user's sessions only from gateways that know the block. A gateway ends
- * all sessions of the user when it learns of the block, so any session that it announces later has been checked against the block. Confined
- * to the gateway's context.
+ * all sessions of the user when it learns of the block, so any session that it announces later has been checked against the block. Even the
+ * gateway that sends a block learns of it from the shards, so a block that is in force anywhere is also stored. Confined to the gateway's
+ * context.
  */
 final class SignOuts {
 
@@ -136,12 +139,24 @@ final class SignOuts {
     }
 
     Future<BlockResult> signOut(SignOut request) {
-        if (!sync.isLoaded()) {
+        if (!reachesAShard()) {
             return refused(BlockResult.Outcome.UNAVAILABLE);
         }
-        UserBlock former = blocks.of(request.userId());
+        UserBlock former = latestBlockOf(request.userId());
         UserBlock block = request.toBlock(former, timers.utcMillis(), tokenLifeMillisMax);
         return hasRoomFor(block) ? publish(block) : refused(BlockResult.Outcome.FULL);
+    }
+
+    private boolean reachesAShard() {
+        return sync.isLoaded() && shardSender.health(timers.millis()).served() > 0;
+    }
+
+    /** The block that a further change must build on, which may still be on its way to the shards. */
+    private @Nullable UserBlock latestBlockOf(String userId) {
+        return Stream.concat(Stream.ofNullable(blocks.of(userId)), unconfirmed.stream().map(Unconfirmed::block))
+                .filter(block -> block.userId().equals(userId))
+                .max(Comparator.comparingLong(UserBlock::stampMillis))
+                .orElse(null);
     }
 
     private boolean hasRoomFor(UserBlock block) {
@@ -159,9 +174,9 @@ final class SignOuts {
 
     /** Lifts the user's block. If it is already lifted, the call still waits for all shards to confirm that, so it can be retried. */
     Future<BlockResult> lift(String userId) {
-        UserBlock block = blocks.of(userId);
-        if (!sync.isLoaded() || block == null) {
-            return refused(sync.isLoaded() ? BlockResult.Outcome.NOT_BLOCKED : BlockResult.Outcome.UNAVAILABLE);
+        UserBlock block = latestBlockOf(userId);
+        if (!reachesAShard() || block == null) {
+            return refused(reachesAShard() ? BlockResult.Outcome.NOT_BLOCKED : BlockResult.Outcome.UNAVAILABLE);
         }
         return publish(block.tokens() == null ? block : SignOut.lift(block, timers.utcMillis()));
     }
@@ -175,7 +190,6 @@ final class SignOuts {
         pending.shards.set(0, shardSender.shardCount());
         unconfirmed.add(pending);
         pending.shards.stream().forEach(shard -> shardSender.sendBlock(shard, block));
-        sync.merge(block);
         timers.after(Times.REPLY_MILLIS, () -> finish(pending));
         return pending.result.future();
     }
@@ -183,7 +197,9 @@ final class SignOuts {
     private void finish(Unconfirmed pending) {
         unconfirmed.removeIf(each -> each.result.equals(pending.result));
         int missing = pending.shards.cardinality();
-        BlockResult.Outcome outcome = missing == 0 ? BlockResult.Outcome.DONE : BlockResult.Outcome.UNCONFIRMED;
+        BlockResult.Outcome failure =
+                missing < shardSender.shardCount() ? BlockResult.Outcome.UNCONFIRMED : BlockResult.Outcome.UNKNOWN;
+        BlockResult.Outcome outcome = missing == 0 ? BlockResult.Outcome.DONE : failure;
         pending.result.tryComplete(new BlockResult(outcome, pending.block, missing));
     }
 

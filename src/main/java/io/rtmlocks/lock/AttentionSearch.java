@@ -12,19 +12,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the locks that an operator should see first: those in a deadlock, with the longest queues, and with the longest holds. */
+/**
+ * Finds the locks that an operator should see first: those in a deadlock, with the longest queues, and with the longest holds. Holds that
+ * somebody waits for have a list of their own, so that harmless long holds cannot displace them.
+ */
 final class AttentionSearch implements Search {
 
     private final Iterator<Channel> channels;
     private final Ranking<Described> deadlocks;
     private final Ranking<Described> queues;
+    private final Ranking<Described> contended;
     private final Ranking<Described> holds;
 
-    /** @param countMax the maximum number of entries in each of the three lists */
+    /** @param countMax the maximum number of entries in each list */
     AttentionSearch(LockTable table, int countMax) {
         channels = table.channels.nonEmpty().iterator();
         deadlocks = new Ranking<>(countMax);
         queues = new Ranking<>(countMax);
+        contended = new Ranking<>(countMax);
         holds = new Ranking<>(countMax);
     }
 
@@ -44,6 +49,9 @@ final class AttentionSearch implements Search {
         if (grant != null) {
             holds.offer(-grant.sinceUtcMillis, entry("holds", lock));
         }
+        if (grant != null && !lock.queue.isEmpty()) {
+            contended.offer(-grant.sinceUtcMillis, entry("contended", lock));
+        }
         if (!lock.queue.isEmpty()) {
             queues.offer(lock.queue.size(), entry("queues", lock));
             if (lock.queue.stream().limit(LockView.QUEUE_SHOWN_MAX).anyMatch(isStuck)) {
@@ -59,10 +67,10 @@ final class AttentionSearch implements Search {
         };
     }
 
-    /** The field {@code list} of each entry says which of the three lists it belongs to. */
+    /** The field {@code list} of each entry says which list it belongs to. */
     @Override
     public List<Described> entries() {
-        return Stream.of(deadlocks.stream(), queues.stream(), holds.stream())
+        return Stream.of(deadlocks.stream(), queues.stream(), contended.stream(), holds.stream())
                 .flatMap(Function.identity())
                 .toList();
     }

@@ -39,6 +39,7 @@ public final class OperatorView {
      *
      * @param channel only this channel, null for all
      * @param text a substring of the name of the channel, the lock, its owner, or the user who has leased it; empty for all
+     * @param isLoose whether the text also matches in another letter case, in {@code CHANNEL/LOCK}, and in the names of waiters
      * @param heldOnly only locks that have an owner
      * @param after only entries after this position, null for all; the position of a channel has an empty lock name
      * @param entriesMax how many entries are returned
@@ -46,6 +47,7 @@ public final class OperatorView {
     public record ListQuery(
             @Nullable ChannelKey channel,
             String text,
+            boolean isLoose,
             boolean heldOnly,
             @Nullable LockRef after,
             int entriesMax) {}
@@ -178,7 +180,7 @@ public final class OperatorView {
 
     private Listing channels(ListQuery query, Predicate<Channel> filter) {
         return new Listing(query, (channel, listing) -> {
-            if (channel.key.name().contains(query.text) && filter.test(channel)) {
+            if (listing.text.matches(channel) && filter.test(channel)) {
                 listing.offer(new LockRef(channel.key, ""), () -> summary(channel));
             }
         });
@@ -221,7 +223,7 @@ public final class OperatorView {
     public Listing locks(ListQuery query) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((!lock.isFree() || !query.heldOnly) && matchesText(lock, query.text)) {
+                if ((!lock.isFree() || !query.heldOnly) && listing.text.matches(lock)) {
                     listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
@@ -234,12 +236,14 @@ public final class OperatorView {
      */
     public final class Listing implements Search {
         private final ListQuery query;
+        private final TextFilter text;
         private final BiConsumer<Channel, Listing> visitor;
         private final Iterator<Channel> candidates;
         private final TreeMap<LockRef, Described> first = new TreeMap<>();
 
         private Listing(ListQuery query, BiConsumer<Channel, Listing> visitor) {
             this.query = query;
+            this.text = new TextFilter(query.text, query.isLoose);
             this.visitor = visitor;
             this.candidates = query.channel == null
                     ? table.channels.nonEmpty().iterator()
@@ -252,7 +256,7 @@ public final class OperatorView {
             for (int visited = 0; visited < ENTRIES_PER_SLICE && candidates.hasNext(); ) {
                 Channel channel = candidates.next();
                 visitor.accept(channel, this);
-                visited += 1 + channel.locks.size() + channel.metadata.items().size();
+                visited += 1 + channel.locks.size() + channel.metadata.items().size() + text.waitersToVisit(channel);
             }
             return !candidates.hasNext();
         }
@@ -272,15 +276,6 @@ public final class OperatorView {
         public List<Described> entries() {
             return List.copyOf(first.values());
         }
-    }
-
-    private static boolean matchesText(Lock lock, String text) {
-        return text.isEmpty()
-                || lock.channelKey().name().contains(text)
-                || lock.name().contains(text)
-                || lock.grants.toList().stream()
-                        .anyMatch(grant -> grant.session.userId.contains(text)
-                                || takerOf(grant.terms).contains(text));
     }
 
     /**
@@ -338,7 +333,7 @@ public final class OperatorView {
                 session.userId, session.id, session.gateway, online, sinceUtcMillis, message, takerOf(terms));
     }
 
-    private static String takerOf(GrantTerms terms) {
+    static String takerOf(GrantTerms terms) {
         return terms.lease() == null ? "" : terms.lease().takenBy();
     }
 }

@@ -5,7 +5,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Browser.NewContextOptions;
-import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
@@ -34,16 +33,14 @@ class AdminPageTest {
     private static final String TOKEN = "0123456789012345678901234567890123456789";
 
     private final List<RunningNode> nodes = new ArrayList<>();
-    private final List<BrowserContext> windows = new ArrayList<>();
-    private final List<String> pageErrors = new ArrayList<>();
+    private final AdminPages pages = new AdminPages();
     private TestClient alice;
     private TestClient bob;
 
     @AfterEach
     void close() {
-        windows.forEach(BrowserContext::close);
         nodes.forEach(RunningNode::close);
-        assertThat(pageErrors).isEmpty();
+        pages.close();
     }
 
     @Test
@@ -98,12 +95,12 @@ class AdminPageTest {
         page.keyboard().press("Enter");
         page.keyboard().press("Tab");
         page.keyboard().press("Enter");
-        assertThat(page.locator("#status")).containsText("done");
+        assertThat(page.locator("#status")).hasText("alice lost the lock.");
         assertThat(alice.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("REVOKED");
         assertThat(page.locator("#lock")).containsText("alice lost it: revoked by an operator");
 
         page.getByText("← All locks").click();
-        assertThat(page.locator("#actions")).containsText("revoke");
+        assertThat(page.locator("#actions")).containsText("done: alice lost the lock");
     }
 
     @Test
@@ -144,6 +141,10 @@ class AdminPageTest {
         page.locator("#confirm-yes").click();
 
         assertThat(page.locator("#status")).containsText("nothing changed");
+        assertThat(page.locator("#lock")).containsText("kept for dave for 15 min 0 s: its client logged out");
+        assertThat(page.locator("#lock")).not().containsText("lost it");
+        page.getByText("← All locks").click();
+        assertThat(page.locator("#actions td[data-label=Result]")).hasText("nothing changed");
     }
 
     @Test
@@ -156,12 +157,13 @@ class AdminPageTest {
         Page page = open(node, new NewContextOptions());
         page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("free"))
                 .click();
-        Locator tables = page.locator("#lock table");
-        assertThat(tables.nth(2).locator("tbody tr")).hasCount(100);
-        assertThat(tables.nth(1).locator("tbody tr")).hasCount(10);
+        Locator owners = page.locator("#lock table:has(caption:text-is('Owners')) tbody tr");
+        assertThat(page.locator("#lock table:has(caption:text-is('History')) tbody tr")).hasCount(100);
+        assertThat(page.getByText("Only the latest 100 events are shown.")).isVisible();
+        assertThat(owners).hasCount(10);
         PageChecks.takeScreenshot(page, "admin-long-history");
         page.getByText("Show more").locator("visible=true").click();
-        assertThat(tables.nth(1).locator("tbody tr")).hasCount(50);
+        assertThat(owners).hasCount(50);
     }
 
     @Test
@@ -198,7 +200,7 @@ class AdminPageTest {
                 }
                 """);
         page.locator("#confirm-yes").click();
-        assertThat(page.locator("#status")).containsText("done");
+        assertThat(page.locator("#status")).hasText("alice lost the lock.");
     }
 
     @Test
@@ -238,8 +240,8 @@ class AdminPageTest {
         assertThat(mallory.sessionEvent("LOCK_LOST").getString("lockName")).isEqualTo("..");
 
         page.goBack();
-        page.getByText("Sign out …").click();
-        page.getByLabel("Also refuse new logins").selectOption("3600");
+        page.getByText("Sign out or ban …").click();
+        page.getByLabel("Also ban the user").selectOption("3600");
         assertNoAxeViolations(page);
         page.locator("#confirm-yes").click();
         assertThat(mallory.closeCode()).isEqualTo(1000);
@@ -300,7 +302,7 @@ class AdminPageTest {
 
     @Test
     void narrowScreen_needsNoHorizontalScrolling() {
-        Page page = open(withLocks(startNode()), new NewContextOptions().setViewportSize(360, 740));
+        Page page = open(withLocks(startNode()), AdminPages.phone());
         PageChecks.takeScreenshot(page, "admin-narrow");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(360);
         openLock(page);
@@ -323,14 +325,13 @@ class AdminPageTest {
     @Test
     void nodeWithToken_asksForItAndPageRequestsNoOtherHost() {
         RunningNode node = withLocks(startNode("management.token", TOKEN));
-        BrowserContext window = window(new NewContextOptions());
+        Page page = pages.newPage(new NewContextOptions());
         List<String> requestedUrls = new ArrayList<>();
-        window.onRequest(request -> requestedUrls.add(request.url()));
-        Page page = window.newPage();
+        page.onRequest(request -> requestedUrls.add(request.url()));
         page.navigate(url(node));
         page.locator("#token").fill("wrong");
         page.keyboard().press("Enter");
-        assertThat(page.locator("#login-why")).containsText("management.token");
+        assertThat(page.locator("#login-why")).hasText("This token is wrong.");
         page.locator("#token").fill(TOKEN);
         page.keyboard().press("Enter");
         assertThat(page.locator("#verdict")).containsText("The cluster is healthy");
@@ -342,7 +343,7 @@ class AdminPageTest {
     @Test
     void tokenThatNoHeaderCanCarry_isAskedForAgain() {
         RunningNode node = startNode("management.token", TOKEN);
-        Page page = window(new NewContextOptions()).newPage();
+        Page page = pages.newPage(new NewContextOptions());
         page.navigate(url(node));
 
         page.locator("#token").fill("“" + TOKEN + "”");
@@ -352,6 +353,155 @@ class AdminPageTest {
         page.locator("#token").fill(TOKEN);
         page.keyboard().press("Enter");
         assertThat(page.locator("#link")).hasText("Up to date");
+    }
+
+    @Test
+    void veryLongPasteAsToken_isAskedForAgain() {
+        Page page = pages.open(startNode("management.token", TOKEN).node().managementPort(), "");
+
+        logIn(page, "x".repeat(100_000));
+        assertThat(page.locator("#login-why")).containsText("too long");
+        logIn(page, "x".repeat(8_100));
+        assertThat(page.locator("#login-why")).containsText("could not be checked");
+
+        page.reload();
+        logIn(page, " " + TOKEN + " ");
+        assertThat(page.locator("#link")).hasText("Up to date");
+    }
+
+    @Test
+    void afterLogOutOrRefusalOfTheToken_noDataIsShown() {
+        Page page = pages.open(withLocks(startNode("management.token", TOKEN)).node().managementPort(), "");
+        logIn(page, TOKEN);
+        assertThat(page.locator("#locks")).containsText("seat-12");
+
+        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Log out")).click();
+
+        assertThat(page.locator("#login")).isVisible();
+        assertThat(page.locator("body")).not().containsText("seat-12");
+        assertThat(page.evaluate("sessionStorage.length")).isEqualTo(0);
+
+        logIn(page, TOKEN);
+        openLock(page);
+        page.getByText("Revoke …").click();
+        page.evaluate("sessionStorage.setItem(sessionStorage.key(0), 'outdated')");
+
+        assertThat(page.locator("#login-why")).containsText("no longer accepts");
+        page.keyboard().press("Escape");
+        assertThat(page.locator("#login")).isVisible();
+        assertThat(page.locator("body").innerText()).doesNotContain("seat-12", "alice");
+        PageChecks.takeScreenshot(page, "admin-login");
+    }
+
+    private static void logIn(Page page, String token) {
+        page.locator("#token").fill(token);
+        page.keyboard().press("Enter");
+    }
+
+    @Test
+    void failedRequest_affectsOnlyItsOwnPart() {
+        RunningNode node = withLocks(startNode());
+        Page page = pages.newPage(new NewContextOptions());
+        page.route(
+                url -> url.contains("/api/v1/blocks") || url.contains("/api/v1/shards"),
+                route -> route.fulfill(new Route.FulfillOptions().setStatus(503).setBody("{\"error\":\"not now\"}")));
+
+        page.navigate(url(node));
+
+        assertThat(page.locator("#blocks")).containsText("Could not be loaded: not now.");
+        assertThat(page.getByText("Not blocked.").first()).isHidden();
+        assertThat(page.locator("#locks tbody tr")).hasCount(3);
+        assertThat(page.locator("#nodes tbody tr")).hasCount(1);
+        assertThat(page.locator("#verdict")).containsText("The state of the shards could not be loaded");
+        assertThat(page.locator("#link")).hasText("Some parts could not be loaded");
+    }
+
+    @Test
+    void lockThatCannotBeLoaded_doesNotLeaveThePreviousOneOnThePage() {
+        RunningNode node = withLocks(startNode());
+        Page page = open(node, new NewContextOptions());
+        openLock(page);
+
+        page.navigate(url(node) + "#/lock/MESSAGE/c/" + "x".repeat(300));
+
+        assertThat(page.locator("#link")).containsText("lockName has 300 bytes");
+        assertThat(page.locator("#lock")).isHidden();
+    }
+
+    @Test
+    void lockThatNeverExisted_isNotCalledRemoved() {
+        RunningNode node = withLocks(startNode());
+        alice.callLock("removeLock", "free");
+
+        Page page = pages.open(node.node().managementPort(), "lock/MESSAGE/c/never");
+
+        assertThat(page.locator("#lock .facts")).containsText("there is no such lock");
+        page.navigate(url(node) + "#/lock/MESSAGE/c/free");
+        assertThat(page.locator("#lock .facts")).containsText("the lock was removed");
+    }
+
+    @Test
+    void stuckLockWithOneWaiter_isListedBeforeOlderHolds() {
+        RunningNode node = startNode();
+        TestClient leader = node.login("leader");
+        for (int i = 0; i < 6; i++) {
+            leader.callLock("acquireLock", "harmless-" + i, "create", true);
+        }
+        withLocks(node);
+        Page page = pages.newPage(new NewContextOptions());
+        page.clock().setFixedTime(System.currentTimeMillis() + 600_000);
+
+        page.navigate(url(node));
+
+        assertThat(page.locator("#attention tbody tr").first()).containsText(Pattern.compile("others wait.*seat-12"));
+        assertThat(page.locator("#attention")).containsText("only the worst 5 of each kind");
+    }
+
+    @Test
+    void find_matchesPathsOtherCaseAndWaiters_withOneSearchPerPause() {
+        Page page = pages.newPage(new NewContextOptions());
+        page.clock().install();
+        page.navigate(url(withLocks(startNode())));
+        Locator names = page.locator("#locks td[data-label=Lock]");
+        for (String search : List.of("c/seat-12", "SEAT", "seat-12 ", "bob")) {
+            page.getByLabel("Find").fill("");
+            assertThat(names).hasCount(3);
+            page.getByLabel("Find").fill(search);
+            assertThat(names).hasText(new String[] {"seat-12"});
+        }
+        page.clock().pauseAt(System.currentTimeMillis() + 60_000);
+        List<String> searches = new ArrayList<>();
+        page.onRequest(request -> searches.add(request.url()));
+
+        page.getByLabel("Find").fill("");
+        page.getByLabel("Find").pressSequentially("printer");
+        page.clock().runFor(500);
+
+        assertThat(names).hasText(new String[] {"printer"});
+        assertThat(searches).filteredOn(url -> url.contains("find=p")).hasSize(2);
+    }
+
+    @Test
+    void listsThatAreCutOff_saySo() {
+        RunningNode node = RunningNode.withoutRateLimits("limits.locksPerUser", "1000");
+        nodes.add(node);
+        withLocks(node);
+        for (int i = 0; i < 500; i++) {
+            alice.callLock("setLock", "x" + i);
+        }
+        for (int i = 0; i < 101; i++) {
+            node.login("waiter-" + i).queueFor("seat-12");
+        }
+        Page page = pages.open(node.node().managementPort(), "");
+
+        for (int shown = 50; shown < 500; shown += 100) {
+            assertThat(page.locator("#locks")).containsText("Only the first " + shown + " locks are shown.");
+            page.locator("#locks").getByText("Show more").click();
+        }
+
+        assertThat(page.locator("#locks")).containsText("Only the first 500 locks are shown.");
+        openLock(page);
+        assertThat(page.getByText("Only the first 100 of 102 waiters are shown.")).isVisible();
     }
 
     private RunningNode startNode(String... settings) {
@@ -377,21 +527,8 @@ class AdminPageTest {
         return node;
     }
 
-    private BrowserContext window(NewContextOptions options) {
-        BrowserContext window = Browsers.chromium().newContext(options);
-        window.setDefaultTimeout(Browsers.TIMEOUT_MS);
-        windows.add(window);
-        return window;
-    }
-
     private Page open(RunningNode node, NewContextOptions options) {
-        Page page = window(options).newPage();
-        page.onPageError(pageErrors::add);
-        page.onConsoleMessage(message -> {
-            if (message.text().contains("Content Security Policy")) {
-                pageErrors.add(message.text());
-            }
-        });
+        Page page = pages.newPage(options);
         page.navigate(url(node));
         Locator rows = page.locator("#locks tbody tr");
         assertThat(rows).hasCount(3);
@@ -399,7 +536,7 @@ class AdminPageTest {
     }
 
     private static String url(RunningNode node) {
-        return "http://127.0.0.1:" + node.node().managementPort() + "/admin/";
+        return AdminPages.url(node.node().managementPort());
     }
 
     private static void openLock(Page page) {

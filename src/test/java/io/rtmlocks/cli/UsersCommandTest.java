@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.lock.model.LockView;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.StringWriter;
@@ -42,7 +43,7 @@ class UsersCommandTest {
         assertThat(run("locks revoke c/.")).contains(".. no longer owns c/.");
 
         assertThat(run("users sign-out --ban 1h --reason spam .."))
-                .contains("Sessions ended: 1", "Every login is refused until");
+                .contains(".. is banned. Sessions ended: 1", "Every login is refused until");
         assertThat(node.connect().callRefused(-10005, "login", "userId", "..").getString("reason"))
                 .contains("banned");
         assertThat(run("users blocked")).contains("spam");
@@ -58,6 +59,32 @@ class UsersCommandTest {
 
         run("users unblock ..");
         node.login("..").callLock("acquireLock", "3");
+    }
+
+    @Test
+    void signOutThatMayMiss_saysSo() {
+        String withNoBreakSpace = "mallory" + (char) 0xa0;
+        StringWriter text = new StringWriter();
+
+        int status = Commands.run(text, text, "users", "sign-out", "--url=http://127.0.0.1:" + node.node().managementPort(), withNoBreakSpace);
+
+        assertThat(status).isEqualTo(ExitStatus.FAILED);
+        assertThat(text.toString()).contains("did you mean 'mallory'?", "--force");
+        assertThat(run("users sign-out --force " + withNoBreakSpace)).contains("check the id");
+    }
+
+    @Test
+    void waitsAndKeptLocksOfAUser_areFoundAndDescribed() {
+        TestClient alice = node.login("alice");
+        long token = alice.callLock("acquireLock", "seat", "create", true, "keepSeconds", 900).getLong("fencingToken");
+        alice.call("logout");
+        for (int i = 0; i <= LockView.QUEUE_SHOWN_MAX; i++) {
+            node.login("bob" + i).queueFor("seat");
+        }
+
+        assertThat(run("locks list --find BOB100")).contains("c/seat");
+        assertThat(run("locks show c/seat")).doesNotContain("lost it").contains("and 1 more waiting").containsPattern("kept for alice for \\d+ s");
+        assertThat(run("locks revoke --fencing-token " + token + " c/seat")).contains("alice no longer owns");
     }
 
     /** @return the output of a command that succeeds */

@@ -38,7 +38,7 @@ class OperatorViewTest {
             request(Requests.release(channel(i), "l"));
         }
         OperatorView.Listing listing =
-                new OperatorView(table).locks(new OperatorView.ListQuery(null, "", false, null, 2));
+                new OperatorView(table).locks(new OperatorView.ListQuery(null, "", false, false, null, 2));
 
         assertThat(listing.searchSlice()).isFalse();
         request(new Request.RemoveLock(channel(2_000), "l", false));

@@ -67,12 +67,13 @@ class JoinAndRemoveIT {
             TestClient bob = cluster.login(2, "bob");
             bob.callRefused(-14007, bob.lockRequest("acquireLock", "l"));
             await().atMost(TIMEOUT).until(() -> !run(cluster, "nodes", "list").contains("n0"));
+            assertThat(run(cluster, "nodes", "remove", "n3")).contains("would be [n1, n2]", "--force");
             cluster.stop(2);
             await().atMost(TIMEOUT).until(() -> run(cluster, "nodes", "list").contains("down or unreachable"));
             assertThat(run(cluster, "nodes", "list"))
                     .containsPattern("n1 .*  ready[:\n]")
                     .contains("Do not stop n1 now");
-            assertThat(run(cluster, "nodes", "remove", "n3")).contains("no majority", "[n2]");
+            assertThat(run(cluster, "nodes", "remove", "--force", "n3")).contains("no majority", "[n2]");
         }
     }
 

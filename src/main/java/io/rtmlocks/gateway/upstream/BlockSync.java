@@ -52,8 +52,7 @@ public final class BlockSync {
         return isLoaded;
     }
 
-    /** Adds a block to those of the gateway. */
-    public void merge(UserBlock block) {
+    private void merge(UserBlock block) {
         if (blocks.merge(block)) {
             onNewBlock.accept(block);
         }

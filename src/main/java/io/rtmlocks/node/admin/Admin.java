@@ -56,6 +56,8 @@ public final class Admin implements Handler<HttpServerRequest> {
     private final AuditLog auditLog;
     private final NodeQueries nodes;
     private final ClusterView cluster;
+    private final LockActions lockActions;
+    private final NodeActions nodeActions;
     private final Users users;
     private final IdentityActions identity;
     private final Activity activity = new Activity();
@@ -75,6 +77,8 @@ public final class Admin implements Handler<HttpServerRequest> {
                 new NodeQueryHandler(
                         node, shards, new UserUsage(config, node, bus.shared().stateBudget()), auditLog, activity));
         this.cluster = new ClusterView(config, node, bus, nodes);
+        this.lockActions = new LockActions(cluster);
+        this.nodeActions = new NodeActions(node, cluster, nodes);
         this.users = new Users(node, nodes);
         this.identity = new IdentityActions(vertx, node);
     }
@@ -98,7 +102,8 @@ public final class Admin implements Handler<HttpServerRequest> {
     }
 
     /**
-     * Signs a user out on behalf of another API, and records the action in the audit log. Can be called on any context.
+     * Signs a user out on behalf of another API, and records the action in the audit log. Can be called on any context. A
+     * program passes the exact user id, so this call does not suspect a typing error.
      *
      * @param body may have {@code banSeconds}, {@code reason} and {@code revokedBy}
      * @param caller how the caller was authenticated
@@ -108,7 +113,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         AdminRequest request = new AdminRequest(
                 AdminRoute.SIGN_OUT, Map.of("userId", userId), MultiMap.caseInsensitiveMultiMap(), body);
         return Future.succeededFuture(request)
-                .compose(checked -> executeAudited(checked, caller, remoteAddress))
+                .compose(checked -> audited(checked, caller, remoteAddress, () -> users.signOut(checked.userId(), checked.banSeconds(), checked.revocation(), true)))
                 .recover(failure -> Future.failedFuture(toAdminException(failure)));
     }
 
@@ -142,7 +147,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         AdminRequest.readBody(vertx, request)
                 .map(body -> new AdminRequest(match.route(), match.pathParameters(), queryParameters(request), body))
                 .compose(adminRequest -> adminRequest.route().changesState()
-                        ? executeAudited(adminRequest, operator, remoteAddress(request))
+                        ? audited(adminRequest, operator, remoteAddress(request), () -> execute(adminRequest))
                         : execute(adminRequest))
                 .onComplete(done -> openRequests--)
                 .onSuccess(result -> send(request, 200, result))
@@ -157,13 +162,13 @@ public final class Admin implements Handler<HttpServerRequest> {
         }
     }
 
-    private Future<JsonObject> executeAudited(AdminRequest request, String operator, String remoteAddress) {
+    private Future<JsonObject> audited(AdminRequest request, String operator, String remoteAddress, Supplier<Future<JsonObject>> action) {
         request.checkBody();
-        return execute(request).onComplete(done -> {
-            String result = done.succeeded()
-                    ? "done"
-                    : String.valueOf(toAdminException(done.cause()).getMessage());
-            auditLog.add(request.auditDetails(operator, remoteAddress, result));
+        return action.get().onComplete(done -> {
+            JsonObject outcome = done.succeeded()
+                    ? AuditLog.outcomeOf(done.result())
+                    : JsonObject.of("result", toAdminException(done.cause()).getMessage());
+            auditLog.add(request.auditDetails(operator, remoteAddress).mergeIn(outcome));
         });
     }
 
@@ -177,20 +182,20 @@ public final class Admin implements Handler<HttpServerRequest> {
             case USERS -> users.largest(request.userOrder(), request.limit());
             case USER -> users.user(request.userId());
             case BLOCKS -> users.blocks(request.blocksLimit());
-            case SIGN_OUT -> users.signOut(request.userId(), request.banSeconds(), request.revocation());
+            case SIGN_OUT -> users.signOut(request.userId(), request.banSeconds(), request.revocation(), request.isForced());
             case UNBLOCK -> users.unblock(request.userId());
             case DELETE_STORAGE -> cluster.deleteStorage(request.channel());
             case LOCKS -> cluster.list(Kind.LOCKS, request.listFilter());
             case LOCK -> cluster.lock(request.lock());
             case ACTIONS -> cluster.actions();
-            case REVOKE -> cluster.execute(Kind.REVOKE, request.lock().mergeIn(request.body()));
-            case REMOVE -> cluster.execute(Kind.REMOVE, request.lock());
+            case REVOKE -> lockActions.revoke(request.lock(), request.body());
+            case REMOVE -> lockActions.remove(request.lock(), request.body().getLong("maxFencingToken"));
             case DISCONNECT -> users.disconnect(request.body());
             case REFUSED_EVENTS -> cluster.refusedEvents();
             case SKIP_EVENT -> cluster.executeOnEvent(Kind.SKIP_EVENT, request.event());
             case RESEND_EVENT -> cluster.executeOnEvent(Kind.RESEND_EVENT, request.event());
-            case DRAIN -> cluster.drain(request.node());
-            case REMOVE_NODE -> cluster.removeNode(request.node());
+            case DRAIN -> nodeActions.drain(request.node(), request.isForced());
+            case REMOVE_NODE -> nodeActions.remove(request.node(), request.isForced());
             case INIT -> identity.init(request.initRequest());
             case RESUME_GRANTS -> identity.resumeGrants();
         };
@@ -212,7 +217,8 @@ public final class Admin implements Handler<HttpServerRequest> {
         if (failure.status() == 401) {
             request.response().putHeader("www-authenticate", "Bearer");
         }
-        send(request, failure.status(), new JsonObject().put("error", failure.getMessage()));
+        JsonObject body = JsonObject.of("error", failure.getMessage());
+        send(request, failure.status(), failure.canForce() ? body.put("canForce", true) : body);
     }
 
     private static void send(HttpServerRequest request, int status, JsonObject body) {
@@ -251,9 +257,13 @@ public final class Admin implements Handler<HttpServerRequest> {
             case "/admin/colours.css" -> "/web-demo/css/colours.css";
             case "/admin/admin.css", "/admin/favicon.svg", "/admin/openapi.yaml" -> path;
             case "/admin/admin.js",
+                    "/admin/actions.js",
                     "/admin/api.js",
                     "/admin/charts.js",
                     "/admin/dom.js",
+                    "/admin/login.js",
+                    "/admin/overview.js",
+                    "/admin/text.js",
                     "/admin/views.js",
                     "/admin/lock-view.js",
                     "/admin/user-view.js" -> path;

@@ -5,17 +5,32 @@ package io.rtmlocks.node.admin;
 public final class AdminException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private final int status;
+    private final boolean canForce;
 
     AdminException(int status, String message) {
+        this(status, message, false);
+    }
+
+    private AdminException(int status, String message, boolean canForce) {
         super(message, null, false, false);
         this.status = status;
+        this.canForce = canForce;
     }
 
     static AdminException badRequest(String message) {
         return new AdminException(400, message);
     }
 
+    /** Refuses an action that is probably a mistake. The operator can repeat it with {@code force}. */
+    static AdminException unlessForced(String message) {
+        return new AdminException(409, message, true);
+    }
+
     public int status() {
         return status;
+    }
+
+    boolean canForce() {
+        return canForce;
     }
 }

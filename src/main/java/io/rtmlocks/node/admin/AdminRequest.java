@@ -37,7 +37,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private static final int LIMIT_MAX = 500;
     private static final String NAME_IN_QUERY = "_";
     private static final List<String> LIST_PARAMETERS =
-            List.of("channel", "channelType", "contains", "held", "writtenBy", "after", "limit");
+            List.of("channel", "channelType", "contains", "find", "held", "writtenBy", "after", "limit");
 
     /**
      * Reads the body of a request, with a limit for its size and for the time it takes.
@@ -111,6 +111,11 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return new InitRequest(booleanField("new"), booleanField("ignoreMissing"));
     }
 
+    /** Whether the operator overrides a refusal that {@link AdminException#unlessForced} allows to override. */
+    boolean isForced() {
+        return booleanField("force");
+    }
+
     private boolean booleanField(String name) {
         if (!(body.getValue(name, false) instanceof Boolean value)) {
             throw AdminException.badRequest(name + " must be true or false");
@@ -173,6 +178,8 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         }
         List.of("owner", "revokedBy", "userId", "sessionId").forEach(this::checkName);
         checkMessage("reason");
+        checkToken("fencingToken", 1);
+        checkToken("maxFencingToken", 0);
         if (route == AdminRoute.DISCONNECT
                 && (body.getValue("userId") == null) == (body.getValue("sessionId") == null)) {
             throw AdminException.badRequest("the body needs either userId or sessionId");
@@ -185,6 +192,14 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
             legalName(field, text);
         } else if (value != null) {
             throw AdminException.badRequest(field + " is not a string");
+        }
+    }
+
+    /** Refuses null too, because a guard that the caller has written must not be dropped. */
+    private void checkToken(String field, long min) {
+        Object value = body.getValue(field, min);
+        if (!(value instanceof Integer || value instanceof Long) || ((Number) value).longValue() < min) {
+            throw AdminException.badRequest(field + " must be a whole number of at least " + min);
         }
     }
 
@@ -205,9 +220,14 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         if (author != null && route != AdminRoute.CHANNELS) {
             throw AdminException.badRequest("only channels can be selected with writtenBy");
         }
+        boolean isLoose = queryParameters.contains("find");
+        if (isLoose && queryParameters.contains("contains")) {
+            throw AdminException.badRequest("use either contains or find");
+        }
         return new JsonObject()
                 .put("in", onlyChannel())
-                .put("contains", containsText())
+                .put("contains", isLoose ? PastedText.trim(searchText("find")) : searchText("contains"))
+                .put("loose", isLoose)
                 .put("held", booleanParameter("held"))
                 .put("writtenBy", author == null ? null : legalName("writtenBy", author))
                 .put("after", cursor())
@@ -224,11 +244,11 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return name == null ? null : NodeQuery.position(new ChannelKey(channelType, legalName("channel", name)), "");
     }
 
-    private String containsText() {
-        String text = queryParameters.contains("contains") ? queryParameters.get("contains") : "";
+    private String searchText(String name) {
+        String text = Objects.requireNonNullElse(queryParameters.get(name), "");
         if (text.length() > NameRules.BYTES_MAX) {
             throw AdminException.badRequest(
-                    "contains is too long: the limit is " + NameRules.BYTES_MAX + " characters");
+                    name + " is too long: the limit is " + NameRules.BYTES_MAX + " characters");
         }
         return text;
     }
@@ -286,16 +306,14 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
      * Describes the action for the audit log, with the name and the reason that the operator gave for a revocation.
      *
      * @param operator how the operator was authenticated
-     * @param result {@code done}, or the reason of the failure
      */
-    JsonObject auditDetails(String operator, String remoteAddress, String result) {
+    JsonObject auditDetails(String operator, String remoteAddress) {
         JsonObject details = new JsonObject()
                 .put("action", route.name().toLowerCase(Locale.ROOT))
                 .put("who", operator)
                 .put("from", remoteAddress)
-                .put("target", target())
-                .put("result", result);
-        for (String field : List.of("revokedBy", "reason", "banSeconds")) {
+                .put("target", target());
+        for (String field : List.of("revokedBy", "reason", "banSeconds", "force")) {
             if (body.getValue(field) != null) {
                 details.put(field, body.getValue(field));
             }

@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -31,7 +32,16 @@ final class AuditLog {
         this.utcMillis = utcMillis;
     }
 
-    /** @param details the action, its target, who asked for it and its result, from {@link AdminRequest#auditDetails} */
+    /** What to record of a successful action's reply: whether the action changed anything, and who lost a lock by it. */
+    static JsonObject outcomeOf(JsonObject reply) {
+        JsonObject outcome = JsonObject.of("result", reply.getBoolean("changed", true) ? "done" : "nothing changed");
+        Stream.of("owner", "holderCount")
+                .filter(reply::containsKey)
+                .forEach(field -> outcome.put(field, reply.getValue(field)));
+        return outcome;
+    }
+
+    /** @param details the action, its target and who asked for it, from {@link AdminRequest#auditDetails}, and its outcome */
     synchronized void add(JsonObject details) {
         LoggingEventBuilder event = LogEvent.OPERATOR_ACTED.on(LOG);
         for (Map.Entry<String, Object> detail : details) {

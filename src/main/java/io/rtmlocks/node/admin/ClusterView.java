@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Queries all nodes and merges their replies into a view of the whole cluster. If two nodes claim to lead a shard, the one with the higher
@@ -196,7 +197,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return list(filter.getString("writtenBy") == null ? Kind.CHANNELS : Kind.CHANNELS_OF_AUTHOR, filter);
     }
 
-    /** The locks in a deadlock, those with the longest queues, and those that have been held longest. */
+    /** The locks in a deadlock, those with the longest queues, and those that have been held longest, with waiters and at all. */
     Future<JsonObject> attention() {
         Comparator<JsonObject> byQueue = Comparator.comparing(lock -> -lock.getInteger("waiters"));
         Comparator<JsonObject> byAge = Comparator.comparing(lock -> lock.getLong("since"));
@@ -204,11 +205,12 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
             Map<String, List<JsonObject>> lists =
                     entriesOfLeaders(replies).collect(Collectors.groupingBy(lock -> (String) lock.remove("list")));
             JsonObject body = new JsonObject();
-            for (String name : List.of("deadlocks", "queues", "holds")) {
+            for (String name : List.of("deadlocks", "queues", "contended", "holds")) {
+                Comparator<JsonObject> order = name.equals("contended") || name.equals("holds") ? byAge : byQueue;
                 body.put(
                         name,
                         lists.getOrDefault(name, List.of()).stream()
-                                .sorted((name.equals("holds") ? byAge : byQueue).thenComparing(NodeQuery::cursor))
+                                .sorted(order.thenComparing(NodeQuery::cursor))
                                 .limit(NodeQueryHandler.ATTENTION_ENTRIES_MAX)
                                 .toList());
             }
@@ -304,17 +306,29 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /**
+     * The leader of a lock's shard.
+     *
+     * @param lock the details of the lock as the leader has just reported them; null if there is no such lock
+     */
+    record Leader(String address, @Nullable JsonObject lock) {}
+
+    /** @param position the lock or the channel, see {@link NodeQuery#position} */
+    Future<Leader> leaderOf(JsonObject position) {
+        return queries.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
+            gapsOfLock(replies, position).requireNone(503, "nothing was changed: try again");
+            return new Leader(
+                    leaderAddress(replies),
+                    currentLeader(replies.byAddress().values()).getJsonObject("lock"));
+        });
+    }
+
+    /**
      * Executes an action on a lock. The action is sent to only one leader, because executing it twice could affect the next owner.
      *
      * @param parameters the {@link NodeQuery#position} of the lock, and the fields of the action
      */
-    Future<JsonObject> execute(Kind kind, JsonObject parameters) {
-        return queries.queryAll(lockQuery(Kind.LOCK, parameters))
-                .compose(replies -> {
-                    gapsOfLock(replies, parameters).requireNone(503, "nothing was changed: try again");
-                    return queries.execute(leaderAddress(replies), lockQuery(kind, parameters));
-                })
-                .map(ClusterView::resultOrThrow);
+    Future<JsonObject> execute(Leader leader, Kind kind, JsonObject parameters) {
+        return queries.execute(leader.address, lockQuery(kind, parameters)).map(ClusterView::resultOrThrow);
     }
 
     private static String leaderAddress(Replies replies) {
@@ -367,39 +381,13 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     Future<JsonObject> deleteStorage(JsonObject channel) {
-        return execute(Kind.DELETE_STORAGE, channel).map(done -> select(channel, "channel", "channelType"));
-    }
-
-    Future<JsonObject> drain(String name) {
-        return bus.liveNodes().addresses().stream()
-                .filter(address -> nameOf(address).equals(name))
-                .findFirst()
-                .map(address -> queries.execute(address, NodeQuery.of(Kind.DRAIN)))
-                .orElseGet(() -> Future.failedFuture(
-                        isMember(name)
-                                ? new AdminException(503, "the node is down or unreachable, so nothing was changed")
-                                : new AdminException(404, "no such node is running")))
-                .map(done -> JsonObject.of("node", name, "draining", true));
-    }
-
-    private boolean isMember(String name) {
-        return node.members().stream().anyMatch(each -> each.name().equals(name));
-    }
-
-    /** Tells all nodes to move the replicas away from a node. Idempotent. */
-    Future<JsonObject> removeNode(String name) {
-        if (!isMember(name)) {
-            return nodes().map(listing -> {
-                Gaps.of(listing).requireNone(503, "this node may not know all others yet: try again");
-                throw new AdminException(404, "the cluster has no node with this name");
-            });
-        }
-        String problem = node.removalProblem(name);
-        if (problem != null) {
-            return Future.failedFuture(new AdminException(409, problem));
-        }
-        return queries.queryAll(new NodeQuery(Kind.REMOVE_NODE, JsonObject.of("node", name)))
-                .map(replies -> replies.ofNodes().addTo(JsonObject.of("node", name, "leaving", true)));
+        JsonObject filter = JsonObject.of("in", channel, "contains", "", "held", false, "limit", 1);
+        return list(Kind.CHANNELS, filter).compose(before -> {
+            Gaps.of(before).requireNone(503, "nothing was changed: try again");
+            boolean hadKeys = objects(before, "channels").anyMatch(each -> each.getInteger("storageKeys") > 0);
+            return leaderOf(channel).compose(leader -> execute(leader, Kind.DELETE_STORAGE, channel))
+                    .map(select(channel, "channel", "channelType").put("changed", hadKeys));
+        });
     }
 
     Future<JsonObject> actions() {

@@ -91,6 +91,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         return new OperatorView.ListQuery(
                 onlyChannel == null ? null : channel(onlyChannel),
                 parameters.getString("contains"),
+                parameters.getBoolean("loose", false),
                 parameters.getBoolean("held"),
                 cursor(parameters.getJsonObject("after")),
                 parameters.getInteger("limit"));

@@ -127,6 +127,11 @@ record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
         return users;
     }
 
+    /** Whether a user has a session, a lock, a wait or storage, or has recently caused work. */
+    static boolean hasAnything(JsonObject user) {
+        return COUNTS.stream().anyMatch(count -> user.getLong(count) > 0);
+    }
+
     static JsonObject nothing(String userId) {
         JsonObject user = JsonObject.of("userId", userId);
         COUNTS.forEach(count -> user.put(count, 0L));

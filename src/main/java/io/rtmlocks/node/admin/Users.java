@@ -31,7 +31,7 @@ record Users(AdminNode node, NodeQueries queries) {
         /** @throws AdminException unless all shards have confirmed that the user is blocked */
         JsonObject asDisconnect() {
             UserBlock unused = blockOf(result);
-            return disconnected(sessions, "sessions");
+            return disconnected(sessions, "sessions").put("changed", true);
         }
     }
 
@@ -101,15 +101,25 @@ record Users(AdminNode node, NodeQueries queries) {
                 .recover(failure -> Future.failedFuture(new AdminException(503, String.valueOf(failure.getMessage()))));
     }
 
-    Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation) {
-        return signOut(userId, TimeUnit.SECONDS.toMillis(banSeconds), revocation, true)
-                .map(done -> done.sessions
-                        .ofNodes()
-                        .addTo(JsonObject.of(
-                                "sessions", sum(done.sessions, "sessions"), "block", json(blockOf(done.result)))));
+    /** The reply says whether the service knew the user. If it did not, the user is offline, or the id is mistyped. */
+    Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation, boolean isForced) {
+        return usageOf(List.of(userId)).compose(usage -> {
+            boolean isKnown = UserUsage.hasAnything(UserUsage.merge(usage).getOrDefault(userId, UserUsage.nothing(userId)));
+            if (!isKnown && !isForced && !PastedText.trim(userId).equals(userId)) {
+                throw AdminException.unlessForced("the user id begins or ends with a space or an invisible character,"
+                        + " and the service knows no such user: did you mean '" + PastedText.trim(userId) + "'?");
+            }
+            return block(userId, TimeUnit.SECONDS.toMillis(banSeconds), revocation, true)
+                    .map(done -> done.sessions
+                            .ofNodes()
+                            .addTo(new JsonObject()
+                                    .put("sessions", sum(done.sessions, "sessions"))
+                                    .put("known", isKnown)
+                                    .put("block", json(blockOf(done.result)))));
+        });
     }
 
-    private Future<SignedOut> signOut(String userId, long banMillis, Revocation revocation, boolean isStrict) {
+    private Future<SignedOut> block(String userId, long banMillis, Revocation revocation, boolean isStrict) {
         return queries.queryAll(new NodeQuery(Kind.SESSIONS, JsonObject.of("userId", userId)))
                 .compose(sessions -> {
                     SeenTokens seen = sessions.byAddress().values().stream()
@@ -122,13 +132,19 @@ record Users(AdminNode node, NodeQueries queries) {
     }
 
     Future<JsonObject> unblock(String userId) {
+        return blocksInForce()
+                .map(blocks -> blocks.stream().anyMatch(block -> block.userId().equals(userId)))
+                .compose(wasBlocked -> lift(userId).map(JsonObject.of("userId", userId, "changed", wasBlocked)));
+    }
+
+    private Future<UserBlock> lift(String userId) {
         return gateway()
                 .lift(userId)
                 .compose(result -> result.outcome() == BlockResult.Outcome.NOT_BLOCKED
                         ? requireAllShards(503, "it is unknown whether the user is blocked: try again")
                                 .map(result)
                         : Future.succeededFuture(result))
-                .map(result -> JsonObject.of("userId", blockOf(result).userId()));
+                .map(Users::blockOf);
     }
 
     private Future<Void> requireAllShards(int status, String consequence) {
@@ -147,8 +163,12 @@ record Users(AdminNode node, NodeQueries queries) {
                         504,
                         result.missingShards()
                                 + " shards did not answer in time. They follow as soon as they are back; repeat the request to make sure");
+            case UNKNOWN ->
+                throw new AdminException(
+                        504, "no shard answered in time, so the change is not in force yet and may be lost: repeat the request");
             case UNAVAILABLE ->
-                throw new AdminException(503, "this node has not reached the cluster yet, and nothing was changed");
+                throw new AdminException(
+                        503, "this node reaches no shard, so nothing was changed: try again when the cluster has a quorum");
             case FULL ->
                 throw new AdminException(
                         409,
@@ -167,7 +187,7 @@ record Users(AdminNode node, NodeQueries queries) {
         if (userId == null) {
             return endSessions(selector);
         }
-        return signOut(userId, 0, new Revocation("", ""), false)
+        return block(userId, 0, new Revocation("", ""), false)
                 .compose(done -> done.result.block() == null
                         ? endSessions(selector)
                         : Future.succeededFuture(done.asDisconnect()));
@@ -180,7 +200,7 @@ record Users(AdminNode node, NodeQueries queries) {
                 replies.ofNodes().requireNone(504, "sessions may be left there: repeat the request");
             }
             return requireAllShards(504, "the locks of the ended sessions may not be revoked yet: check them")
-                    .map(disconnected(replies, "disconnected"));
+                    .map(disconnected(replies, "disconnected").put("changed", sum(replies, "disconnected") > 0));
         });
     }
 

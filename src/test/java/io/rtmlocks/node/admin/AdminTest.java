@@ -7,6 +7,7 @@ import io.rtmlocks.harness.OpenApi;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.wire.UnicodeText;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ class AdminTest {
         }
         operator.post("init", EMPTY_BODY);
         operator.post("resume-grants", EMPTY_BODY);
-        operator.post("nodes/node-1/drain", EMPTY_BODY);
+        operator.post("nodes/node-1/drain", JsonObject.of("force", true));
         assertThat(fieldValues(operator.get("actions"), "actions", "action"))
                 .containsExactly(
                         "drain",
@@ -337,6 +338,59 @@ class AdminTest {
         assertThat(fieldValues(attention, "deadlocks", "lockName")).containsExactly("a", "b");
         assertThat(fieldValues(attention, "queues", "lockName")).containsExactly("busy", "a", "b");
         assertThat(fieldValues(attention, "holds", "lockName")).containsExactly("a", "b", "busy");
+    }
+
+    @Test
+    void attention_listsAHoldWithAWaiter_howeverManyAreOlder() {
+        for (int i = 0; i < NodeQueryHandler.ATTENTION_ENTRIES_MAX; i++) {
+            loginAsOwner("leader", "harmless" + i);
+        }
+        loginAsOwner("alice", "stuck");
+        node.login("bob").queueFor("stuck");
+
+        assertThat(fieldValues(operator.get("attention"), "contended", "lockName")).containsExactly("stuck");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c/seat-%C3%A4", "SEAT-%C3%84", "%20seat%C2%A0", "Bob"})
+    void find_matchesWhatContainsDoesNot(String text) {
+        loginAsOwner("alice", "seat-ä").callLock("setLock", "other");
+        node.login("bob").queueFor("seat-ä");
+
+        assertThat(fieldValues(operator.get("locks?find=" + text), "locks", "lockName")).containsExactly("seat-ä");
+        assertThat(operator.get("locks?contains=" + text).getJsonArray("locks")).isEmpty();
+        assertThat(operator.get("locks?find=.*").getJsonArray("locks")).isEmpty();
+    }
+
+    @Test
+    void actionsThatChangeNothing_areRecordedAsSuch() {
+        operator.post("users/carol/sign-out", EMPTY_BODY);
+        node.login("alice")
+                .callSuccessfully("setChannelMetadata", "channel", "c", "data", JsonArray.of(JsonObject.of("key", "k", "value", "v")));
+        for (String path : List.of("users/carol/unblock", "channels/MESSAGE/c/delete-storage")) {
+            assertThat(operator.post(path, EMPTY_BODY).getBoolean("changed")).isTrue();
+            assertThat(operator.post(path, EMPTY_BODY).getBoolean("changed")).isFalse();
+        }
+        operator.post("disconnect", JsonObject.of("sessionId", "none"));
+        operator.post("resume-grants", EMPTY_BODY);
+
+        assertThat(fieldValues(operator.get("actions"), "actions", "result"))
+                .containsOnly("done", "nothing changed")
+                .filteredOn("done"::equals)
+                .hasSize(3);
+    }
+
+    @Test
+    void drainOfTheOnlyNode_mustBeForcedOnce() {
+        TestClient alice = node.login("alice");
+
+        AdminClient.Reply refused = operator.send("POST", "nodes/node-1/drain", "{}", "Content-Type", "application/json");
+
+        assertThat(refused.status()).isEqualTo(409);
+        assertThat(refused.body().getBoolean("canForce")).isTrue();
+        alice.callLock("setLock", "l");
+        assertThat(operator.post("nodes/node-1/drain", JsonObject.of("force", true)).getBoolean("changed")).isTrue();
+        assertThat(operator.post("nodes/node-1/drain", EMPTY_BODY).getBoolean("changed")).isFalse();
     }
 
     @Test

@@ -34,7 +34,7 @@ class AuditLogTest {
 
         List<ILoggingEvent> logged = eventsOf(
                 "io.rtmlocks.node.admin.AuditLog",
-                () -> audit.add(revoke.auditDetails("alice", "192.0.2.1", "no such lock")));
+                () -> audit.add(revoke.auditDetails("alice", "192.0.2.1").put("result", "no such lock")));
 
         ILoggingEvent event = logged.get(0);
         assertThat(logged).hasSize(1);
@@ -58,7 +58,7 @@ class AuditLogTest {
             AdminClient operator = new AdminClient(node.node().managementPort());
 
             List<ILoggingEvent> logged =
-                    eventsOf("io.rtmlocks.node.Node", () -> operator.post("nodes/node-1/drain", new JsonObject()));
+                    eventsOf("io.rtmlocks.node.Node", () -> operator.post("nodes/node-1/drain", JsonObject.of("force", true)));
 
             assertThat(logged).singleElement().hasToString("[INFO] " + LogEvent.DRAINING.message());
         }

@@ -133,6 +133,19 @@ class SignOutApiTest {
     }
 
     @Test
+    void idWithInvisibleEnds_isRefusedUnlessSuchAUserIsKnownOrItIsForced() {
+        start("2");
+        for (String encoded : new String[] {"mallory%20", "%C2%A0mallory", "mallory%E2%80%8F"}) {
+            assertThat(post("users/" + encoded + "/sign-out", "{}").error()).contains("did you mean 'mallory'?");
+        }
+        assertThat(operator.get("blocks").getJsonArray("blocks")).isEmpty();
+
+        login("eve ", signed(token("eve ", 600)));
+        assertThat(operator.post("users/eve%20/sign-out", new JsonObject()).getBoolean("known")).isTrue();
+        assertThat(operator.post("users/mallory%20/sign-out", JsonObject.of("force", true)).getBoolean("known")).isFalse();
+    }
+
+    @Test
     @Tag(Tags.SLOW)
     void fullList_refusesASignOutButNotADisconnectAndHasRoomAfterALift() {
         start("64");

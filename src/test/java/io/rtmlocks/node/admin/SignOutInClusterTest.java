@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A sign-out at one node holds at all others, also at one that starts later without any state. */
 class SignOutInClusterTest {
@@ -56,6 +58,20 @@ class SignOutInClusterTest {
                 .allSatisfy(client -> assertThat(client.reply(1).getString("reason"))
                         .containsAnyOf("has not reached the cluster", "signed out"));
         assertThat(login(2).getString("reason")).contains("signed out");
+    }
+
+    /** A node that has just been cut off does not know yet that it has no quorum. */
+    @ParameterizedTest
+    @CsvSource({"0, 504, not in force", "20000, 503, nothing was changed"})
+    void banWithoutAQuorum_failsAndIsNotListed(int outageMillis, int status, String error) {
+        cluster.isolate(0, 60_000);
+        cluster.runFor(outageMillis);
+
+        JsonObject reply = cluster.tryAdmin(0, "users/mallory/sign-out", JsonObject.of("banSeconds", 600));
+
+        assertThat(reply.getInteger("httpStatus")).as(reply.encode()).isEqualTo(status);
+        assertThat(reply.getString("error")).contains(error);
+        assertThat(cluster.admin(0, HttpMethod.GET, "blocks").getJsonArray("blocks")).isEmpty();
     }
 
     private JsonObject login(int node) {

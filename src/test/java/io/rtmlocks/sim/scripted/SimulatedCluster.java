@@ -374,6 +374,11 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         return call(nodes.get(number).core().admin(), method, "/admin/api/v1/" + path, "");
     }
 
+    /** Sends a POST to the administration API, and returns its body with the field {@code httpStatus}. */
+    public JsonObject tryAdmin(int number, String path, JsonObject body) {
+        return resultOf(startAdminCall(number, path, body));
+    }
+
     /** Sends a POST to the administration API without waiting. Completes as {@link #startApiCall} does. */
     Future<JsonObject> startAdminCall(int number, String path, JsonObject body) {
         Promise<JsonObject> response = Promise.promise();

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Runs an operator's action: asks for confirmation, sends the request, and reports what has happened.
+ *
+ * @format
+ */
+import { post, UNREACHABLE } from "./api.js";
+import { byId, setText } from "./dom.js";
+import { text } from "./text.js";
+
+/** @import { Text } from "./text.js" */
+
+/**
+ * @typedef {object} Question
+ * @property {Text} title
+ * @property {Text} consequence
+ * @property {string} verb the label of the button that confirms
+ * @property {{ why?: boolean, ban?: boolean }} [asks] the fields that the dialog has
+ */
+
+/**
+ * @typedef {object} Outcome
+ * @property {"done" | "warning" | "failed"} kind a warning is for an action that may have missed its target
+ * @property {Text} message
+ */
+
+/** @typedef {Question & { path: string, body?: object, outcomeOf: (reply: any) => Outcome }} Action */
+
+const DONE_SHOWN_MS = 6_000;
+const OUTCOME_UNKNOWN = 504;
+
+/** The event of the window that tells the page that its data is outdated. */
+export const ACTED = "acted";
+
+/** @type {(message: Text) => Outcome} */
+export const done = (message) => ({ kind: "done", message });
+
+/** @type {(message: Text) => Outcome} */
+export const warning = (message) => ({ kind: "warning", message });
+
+let statusTimer;
+
+/**
+ * Shows an outcome. Only a success goes away by itself.
+ *
+ * @param {Outcome} [outcome] none to clear the message
+ */
+function notify(outcome) {
+  clearTimeout(statusTimer);
+  setText(byId("status"), outcome?.message ?? "");
+  byId("outcome").className = outcome ? `outcome ${outcome.kind}` : "";
+  byId("dismiss").hidden = !outcome || outcome.kind === "done";
+  if (outcome?.kind === "done") statusTimer = setTimeout(notify, DONE_SHOWN_MS);
+}
+
+/**
+ * Asks for confirmation and resolves to the answer. A close event is ignored if the dialog is open, because the event of an earlier
+ * confirmation can arrive after the dialog has been reopened. The dialog keeps the operator's name for the next time, but not the reason.
+ *
+ * @param {Question} question
+ * @returns {Promise<boolean>}
+ */
+function confirmed({ title, consequence, verb, asks = {} }) {
+  const dialog = byId("confirm");
+  byId("explanation").hidden = !asks.why;
+  byId("ban-field").hidden = !asks.ban;
+  byId("ban").value = "0";
+  byId("ban").onchange = () => setText(byId("confirm-yes"), byId("ban").value === "0" ? verb : `${verb} and ban`);
+  byId("reason").value = "";
+  setText(byId("confirm-title"), title);
+  setText(byId("confirm-text"), consequence);
+  setText(byId("confirm-yes"), verb);
+  dialog.showModal();
+  return new Promise((resolve) => {
+    dialog.firstElementChild.onsubmit = () => resolve(true);
+    byId("confirm-no").onclick = () => {
+      resolve(false);
+      dialog.close();
+    };
+    dialog.onclose = () => dialog.open || resolve(false);
+  });
+}
+
+/**
+ * What the operator has entered in the dialog, without empty fields.
+ *
+ * @param {Question} question
+ */
+function answers({ asks = {} }) {
+  const texts = asks.why ? { revokedBy: byId("revoked-by").value.trim(), reason: byId("reason").value.trim() } : {};
+  const fields = { ...texts, banSeconds: asks.ban && Number(byId("ban").value) };
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value));
+}
+
+/**
+ * Sends an action. If the node refuses it as a likely mistake, the operator can confirm it a second time.
+ *
+ * @param {Action} action
+ * @param {object} body
+ * @returns {Promise<Outcome>}
+ */
+async function send(action, body) {
+  const { verb, path, outcomeOf } = action;
+  try {
+    return outcomeOf(await post(path, body));
+  } catch (error) {
+    if (error.status === UNREACHABLE) return warning(`${verb}: the node did not respond, so the action may have taken effect.`);
+    if (error.status === OUTCOME_UNKNOWN) return warning(text`${verb} is unconfirmed: ${error.message}.`);
+    if (error.canForce) {
+      const override = { title: action.title, consequence: text`The node has refused this: ${error.message}.`, verb: `${verb} anyway` };
+      if (await confirmed(override)) return send(action, { ...body, force: true });
+    }
+    return { kind: "failed", message: text`${verb} failed: ${error.message}.` };
+  }
+}
+
+/** @param {Action} action */
+export async function run(action) {
+  if (!(await confirmed(action))) return;
+  notify();
+  notify(await send(action, { ...action.body, ...answers(action) }));
+  dispatchEvent(new Event(ACTED));
+}
+
+byId("dismiss").addEventListener("click", () => notify());

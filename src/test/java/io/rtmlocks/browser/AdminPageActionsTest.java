@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.rtmlocks.browser.AdminPages.confirm;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestClient;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** An action on the admin page affects only those whom its dialog names, and the page reports what has really happened. */
+@Tag(Tags.BROWSER)
+class AdminPageActionsTest {
+    private final RunningNode node = RunningNode.withoutRateLimits("cluster.shards", "2");
+    private final int port = node.node().managementPort();
+    private final AdminPages pages = new AdminPages();
+
+    @AfterEach
+    void close() {
+        node.close();
+        pages.close();
+    }
+
+    private TestClient share(String userId) {
+        TestClient client = node.login(userId);
+        client.callLock("acquireLock", "l", "create", true, "mode", "shared");
+        return client;
+    }
+
+    private static void ban(Page page) {
+        page.getByText("Sign out or ban …").click();
+        page.getByLabel("Also ban the user").selectOption("3600");
+        assertThat(page.locator("#confirm-yes")).hasText("Sign out and ban");
+        confirm(page);
+    }
+
+    @Test
+    void banOfAnIdWithAPastedSpace_hitsTheUser_andIsRecordedAsABan() {
+        TestClient mallory = node.login("mallory");
+        Page page = pages.open(port, "");
+        page.getByLabel("User id").fill("mallory ");
+        page.keyboard().press("Enter");
+
+        ban(page);
+
+        assertThat(mallory.closeCode()).isEqualTo(1000);
+        assertThat(page.locator("#outcome.done")).containsText("“mallory” is banned until");
+        page.getByText("← Overview").click();
+        assertThat(page.locator("#actions td[data-label=What]")).hasText("ban for 1 h 0 min");
+    }
+
+    @Test
+    void banThatMayMiss_doesNotLookSuccessful() {
+        node.login("mallory");
+        Page page = pages.open(port, "user/mallory%20");
+        assertThat(page.locator("#user").getByText("check the id")).isVisible();
+
+        ban(page);
+
+        assertThat(page.locator("#confirm")).containsText("did you mean 'mallory'?");
+        page.getByText("Cancel").click();
+        assertThat(page.locator("#outcome.failed")).containsText("Sign out failed");
+
+        page.navigate(AdminPages.url(port) + "#/user/Mallory");
+        assertThat(page.locator("#user-title")).hasText("Mallory");
+        ban(page);
+        assertThat(page.locator("#outcome.warning")).containsText("No sessions, locks or storage of this user were found");
+        PageChecks.takeScreenshot(page, "admin-unknown-user");
+    }
+
+    @Test
+    void sharedLock_isRevokedFromAnyOneOwnerOrFromAll() throws IOException {
+        TestClient alice = share("alice");
+        TestClient bob = share("bob");
+        share("carol");
+        TestClient dave = node.login("dave");
+        long waitOfDave = dave.queueFor("l");
+        Page page = pages.open(port, "lock/MESSAGE/c/l");
+        assertThat(page.locator("#holders tbody tr")).hasCount(3);
+        PageChecks.takeScreenshot(page, "admin-shared");
+        assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+
+        page.getByLabel("Revoke from bob").click();
+        assertThat(page.locator("#confirm-text")).containsText("bob loses the lock and is notified. The other 2 owners keep it.");
+        assertThat(page.locator("#confirm-text")).not().containsText("waiter");
+        confirm(page);
+
+        assertThat(bob.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("REVOKED");
+        assertThat(page.locator("#holders td[data-label=User]")).hasText(new String[] {"alice", "carol"});
+
+        page.getByText("Revoke from all …").click();
+        assertThat(page.locator("#confirm-text")).containsText("All 2 owners lose the lock");
+        confirm(page);
+
+        assertThat(page.locator("#status")).hasText("alice and 1 more lost the lock.");
+        assertThat(alice.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("REVOKED");
+        assertThat(dave.reply(waitOfDave).getString("owner")).isEqualTo("dave");
+    }
+
+    @Test
+    void ownerComesWhileTheDialogIsOpen_removalFailsVisibly() throws IOException {
+        TestClient alice = node.login("alice");
+        alice.callLock("setLock", "l");
+        Page page = pages.open(port, "lock/MESSAGE/c/l");
+        page.getByText("Remove the lock …").click();
+        alice.callLock("acquireLock", "l");
+        assertThat(page.locator("#lock .facts")).containsText("alice");
+
+        confirm(page);
+
+        assertThat(page.locator("#outcome.failed")).containsText("Remove failed: 'alice' has acquired the lock in the meantime");
+        assertThat(alice.lockView("l").getString("owner")).isEqualTo("alice");
+        PageChecks.inBothThemes(page, "admin-failed", () -> assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of()));
+        Object failureColour = styleOf(page.locator("#outcome"), "color");
+
+        page.getByText("Remove the lock …").click();
+        confirm(page);
+
+        assertThat(page.locator("#outcome.done")).containsText("The lock is removed. alice lost it.");
+        assertThat(styleOf(page.locator("#outcome"), "color")).isNotEqualTo(failureColour);
+    }
+
+    @Test
+    void drainOfTheLastServingNode_needsASecondConfirmation() {
+        TestClient alice = node.login("alice");
+        Page page = pages.open(port, "");
+        page.getByLabel("Drain node-1").click();
+        confirm(page);
+        assertThat(page.locator("#confirm-text")).containsText("no other node serves clients");
+        assertThat(page.locator("#confirm-no")).isFocused();
+        alice.callLock("setLock", "l");
+
+        page.getByText("Drain anyway").click();
+
+        assertThat(alice.closeCode()).isEqualTo(1001);
+        assertThat(page.locator("#actions")).containsText("drain (forced)");
+        assertThat(page.getByLabel("Drain node-1")).isDisabled();
+    }
+
+    @Test
+    void disabledButton_looksDisabled() {
+        node.login("alice").callLock("setLock", "l");
+        Page page = pages.open(port, "lock/MESSAGE/c/l");
+        Locator disabled = page.getByText("Revoke …");
+        assertThat(disabled).isDisabled();
+
+        for (String property : List.of("color", "borderStyle", "cursor")) {
+            assertThat(styleOf(disabled, property)).isNotEqualTo(styleOf(page.getByText("Remove the lock …"), property));
+        }
+    }
+
+    @Test
+    void longNames_fitIntoTheDialogOnAPhone() {
+        String name = "W".repeat(256);
+        node.login("U".repeat(256)).callLock("acquireLock", name, "create", true);
+        Page page = pages.newPage(AdminPages.phone());
+        page.navigate(AdminPages.url(port) + "#/lock/MESSAGE/c/" + name);
+
+        page.getByText("Revoke …").click();
+
+        PageChecks.takeScreenshotOfWindow(page, "admin-narrow-dialog");
+        assertThat(page.locator("#confirm").evaluate("(dialog) => dialog.scrollWidth - dialog.clientWidth")).isEqualTo(0);
+        confirm(page);
+        assertThat(page.locator("#status")).containsText("lost the lock");
+        PageChecks.takeScreenshotOfWindow(page, "admin-narrow-outcome");
+        assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(AdminPages.PHONE_WIDTH);
+    }
+
+    @Test
+    void namesWithAnotherDirection_doNotReorderTheWordsAroundThem() {
+        String hebrew = "שלום";
+        char rightToLeftOverride = 0x202e;
+        share(hebrew);
+        share("eve" + rightToLeftOverride + "ecila");
+        Page page = pages.open(port, "lock/MESSAGE/c/l");
+
+        assertThat(page.locator("#holders td[data-label=User]").last()).hasText("eve\\u202eecila");
+        assertThat(page.locator("#lock").innerText()).doesNotContain(String.valueOf(rightToLeftOverride));
+        page.getByText("Remove the lock …").click();
+        assertThat(page.locator("#confirm-text bdi").first()).hasText(hebrew);
+    }
+
+    private static Object styleOf(Locator element, String property) {
+        return element.evaluate("(element, property) => getComputedStyle(element)[property]", property);
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.rtmlocks.browser.AdminPages.confirm;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.microsoft.playwright.Page;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
+import io.rtmlocks.node.Node;
+import io.rtmlocks.node.admin.AdminClient;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The admin page says what a cluster lacks, and does not endanger one by accident. */
+@Tag(Tags.BROWSER)
+class AdminPageClusterIT {
+    private final AdminPages pages = new AdminPages();
+
+    @AfterEach
+    void close() {
+        pages.close();
+    }
+
+    @Test
+    void nodeWithoutACluster_saysThatInitIsNeeded(@TempDir Path folder) {
+        int port = FreePorts.one();
+        Vertx vertx = Vertx.vertx();
+        try {
+            Map<String, String> settings = Map.of(
+                    "data.dir", folder.toString(), "cluster.initBefore", "", "http.port", "0", "management.port", "" + port);
+            Future<Node> unused = Node.start(vertx, TestSettings.config(settings));
+            await().ignoreExceptionsInstanceOf(AssertionError.class).until(() -> new AdminClient(port).get("nodes") != null);
+
+            Page page = pages.open(port, "");
+
+            assertThat(page.locator("#verdict li")).hasCount(1);
+            assertThat(page.locator("#verdict li")).containsText("rtm-locks init");
+            assertThat(page.locator("#nodes tbody tr")).hasCount(1);
+            PageChecks.takeScreenshot(page, "admin-no-cluster");
+        } finally {
+            Futures.await(vertx.close());
+        }
+    }
+
+    @Test
+    void removalFromThreeNodes_needsASecondConfirmation_andTwoAreNotCalledHealthy() {
+        try (RunningCluster cluster = RunningCluster.of(3, "cluster.shards", "2")) {
+            Page page = pages.open(cluster.node(0).managementPort(), "");
+            assertThat(page.locator("#verdict")).containsText("The cluster is healthy");
+            page.getByLabel("Remove n2").click();
+            confirm(page);
+            assertThat(page.locator("#confirm-text")).containsText("the only running nodes would be [n0, n1]");
+            PageChecks.takeScreenshotOfWindow(page, "admin-override");
+
+            page.getByText("Remove anyway").click();
+
+            assertThat(page.locator("#nodes")).containsText("safe to stop");
+            cluster.stop(2);
+            assertThat(page.locator("#nodes tbody tr")).hasCount(2);
+            assertThat(page.locator("#verdict")).containsText("With only two nodes");
+        }
+    }
+
+    @Test
+    void withoutAQuorum_pageNamesTheMissingNodes_andABanFails() {
+        try (RunningCluster cluster = RunningCluster.of(3, "cluster.shards", "2")) {
+            int port = cluster.node(0).managementPort();
+            cluster.stop(1);
+            cluster.stop(2);
+            Page page = pages.open(port, "");
+            assertThat(page.locator("#verdict")).containsText("cannot reach a quorum");
+            assertThat(page.locator("#verdict")).containsText("n1: no answer");
+            PageChecks.takeScreenshot(page, "admin-no-quorum");
+
+            page.navigate(AdminPages.url(port) + "#/user/mallory");
+            page.getByText("Sign out or ban …").click();
+            page.getByLabel("Also ban the user").selectOption("3600");
+            confirm(page);
+
+            assertThat(page.locator("#outcome.failed")).containsText("nothing was changed");
+            assertThat(new AdminClient(port).get("blocks").getJsonArray("blocks")).isEmpty();
+        }
+    }
+}
