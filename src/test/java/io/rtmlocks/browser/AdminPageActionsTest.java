@@ -142,7 +142,7 @@ class AdminPageActionsTest {
 
         assertThat(alice.closeCode()).isEqualTo(1001);
         assertThat(page.locator("#actions")).containsText("drain (forced)");
-        assertThat(page.getByLabel("Drain node-1")).isDisabled();
+        assertThat(page.locator("#nodes").getByLabel("Drain node-1")).isDisabled();
     }
 
     @Test
