@@ -167,7 +167,7 @@ class AdminPageActionsTest {
         page.getByText("Revoke …").click();
 
         PageChecks.takeScreenshotOfWindow(page, "admin-narrow-dialog");
-        assertThat(page.locator("#confirm").evaluate("(dialog) => dialog.scrollWidth - dialog.clientWidth")).isEqualTo(0);
+        assertThat(page.locator("#confirm").evaluate("(dialog) => dialog.scrollWidth - dialog.clientWidth + dialog.scrollTop")).isEqualTo(0);
         confirm(page);
         assertThat(page.locator("#status")).containsText("lost the lock");
         PageChecks.takeScreenshotOfWindow(page, "admin-narrow-outcome");

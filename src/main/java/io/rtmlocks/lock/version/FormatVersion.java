@@ -116,6 +116,9 @@ public final class FormatVersion {
     /** From this version on, a cluster has an ID, and begins only on request. */
     public static final int CLUSTER_IDS = 22;
 
+    /** From this version on, a revocation and a removal can have a fencing token. */
+    public static final int GUARDED_REVOCATIONS = 22;
+
     /**
      * From this version on, a retry is not executed again because its record or reply had to make room. A table refuses new calls instead
      * of evicting idempotency keys, and a full reply cache leaves a marker for the replies that it evicts.

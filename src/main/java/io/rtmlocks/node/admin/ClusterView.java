@@ -309,16 +309,16 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
      * The leader of a lock's shard.
      *
      * @param lock the details of the lock as the leader has just reported them; null if there is no such lock
+     * @param checksTokens whether its shard accepts a fencing token in an action. A leader of the previous release would ignore one
      */
-    record Leader(String address, @Nullable JsonObject lock) {}
+    record Leader(String address, @Nullable JsonObject lock, boolean checksTokens) {}
 
     /** @param position the lock or the channel, see {@link NodeQuery#position} */
     Future<Leader> leaderOf(JsonObject position) {
         return queries.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
             gapsOfLock(replies, position).requireNone(503, "nothing was changed: try again");
-            return new Leader(
-                    leaderAddress(replies),
-                    currentLeader(replies.byAddress().values()).getJsonObject("lock"));
+            JsonObject reply = currentLeader(replies.byAddress().values());
+            return new Leader(leaderAddress(replies), reply.getJsonObject("lock"), reply.getBoolean("checksTokens", false));
         });
     }
 

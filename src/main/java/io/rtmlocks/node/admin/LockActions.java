@@ -3,6 +3,7 @@ package io.rtmlocks.node.admin;
 
 import static io.rtmlocks.node.admin.NodeQueries.objects;
 
+import io.rtmlocks.node.admin.ClusterView.Leader;
 import io.rtmlocks.node.admin.NodeQuery.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -11,39 +12,74 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Revokes and removes locks for an operator, who can demand that nobody loses the lock who has got it since the operator looked.
+ *
+ * <p>That demand is checked against the leader's report from just before the action. The shard then checks that the lock is still free, or
+ * that its first grant still exists. Only an owner who joins a shared lock between these two checks goes unnoticed. During a rolling
+ * upgrade, the shard checks no more than the user of a revocation.
  */
 record LockActions(ClusterView cluster) {
 
-    /** An owner of a lock. */
     private record Owner(String userId, long fencingToken) {}
 
     /** @param fields the body of the request */
     Future<JsonObject> revoke(JsonObject position, JsonObject fields) {
-        return cluster.leaderOf(position).compose(leader -> {
-            List<Owner> owners = ownersOf(leader.lock());
-            requireNoNewOwner(owners, fields.getLong("maxFencingToken"));
-            JsonObject parameters = position.copy().mergeIn(fields);
-            Long token = fields.getLong("fencingToken");
-            if (token != null && leader.lock() != null) {
-                Owner owner = owners.stream()
-                        .filter(each -> each.fencingToken == token)
-                        .findFirst()
-                        .orElseThrow(() -> changed("the grant with the fencing token " + token + " has ended"));
-                parameters.getMap().putIfAbsent("owner", owner.userId);
+        return cluster.leaderOf(position)
+                .compose(leader -> cluster.execute(leader, Kind.REVOKE, revocation(leader, fields).mergeIn(position)));
+    }
+
+    /** The parameters of a revocation, with the guard that this leader's shard can check. */
+    private static JsonObject revocation(Leader leader, JsonObject fields) {
+        List<Owner> owners = ownersOf(leader.lock());
+        JsonObject parameters = fields.copy();
+        if (parameters.remove("maxFencingToken") instanceof Number max) {
+            requireNoNewOwner(owners, max.longValue());
+            if (owners.isEmpty()) {
+                throw refusal("nobody owns the lock");
             }
-            return cluster.execute(leader, Kind.REVOKE, parameters);
-        });
+            if (owners.size() == 1) {
+                parameters.getMap().putIfAbsent("fencingToken", owners.get(0).fencingToken);
+            }
+        }
+        if (!leader.checksTokens() && parameters.remove("fencingToken") instanceof Number token) {
+            parameters.put("owner", soleUserOf(token.longValue(), owners, parameters.getString("owner")));
+        }
+        return parameters;
+    }
+
+    /**
+     * The user whose revocation ends exactly the grant with this token.
+     *
+     * @param expectedUser null for any
+     */
+    private static String soleUserOf(long token, List<Owner> owners, @Nullable String expectedUser) {
+        String userId = owners.stream()
+                .filter(each -> each.fencingToken == token && (expectedUser == null || expectedUser.equals(each.userId)))
+                .findFirst()
+                .orElseThrow(() -> refusal("the lock has no such owner with the fencing token " + token))
+                .userId;
+        if (owners.stream().filter(each -> each.userId.equals(userId)).count() > 1) {
+            throw refusal("'" + userId + "' has several grants, which cannot be revoked singly until all nodes are upgraded");
+        }
+        return userId;
     }
 
     /** The reply names who has lost the lock. */
     Future<JsonObject> remove(JsonObject position, @Nullable Long maxFencingToken) {
         return cluster.leaderOf(position).compose(leader -> {
+            JsonObject guard = maxFencingToken == null ? new JsonObject() : removalGuard(leader, maxFencingToken);
             JsonObject lock = leader.lock();
-            List<Owner> owners = ownersOf(lock);
-            requireNoNewOwner(owners, maxFencingToken);
-            return cluster.execute(leader, Kind.REMOVE, position)
-                    .map(reply -> lock == null || owners.isEmpty() ? reply : withLosers(reply, lock));
+            return cluster.execute(leader, Kind.REMOVE, guard.mergeIn(position))
+                    .map(reply -> lock == null || ownersOf(lock).isEmpty() ? reply : withLosers(reply, lock));
         });
+    }
+
+    private static JsonObject removalGuard(Leader leader, long maxFencingToken) {
+        List<Owner> owners = ownersOf(leader.lock());
+        requireNoNewOwner(owners, maxFencingToken);
+        if (owners.isEmpty()) {
+            return JsonObject.of("onlyIfFree", true);
+        }
+        return leader.checksTokens() ? JsonObject.of("fencingToken", owners.get(0).fencingToken) : new JsonObject();
     }
 
     private static JsonObject withLosers(JsonObject reply, JsonObject lock) {
@@ -64,15 +100,15 @@ record LockActions(ClusterView cluster) {
                 : List.of(new Owner(lock.getString("owner"), lock.getLong("fencingToken")));
     }
 
-    private static void requireNoNewOwner(List<Owner> owners, @Nullable Long maxFencingToken) {
+    private static void requireNoNewOwner(List<Owner> owners, long maxFencingToken) {
         for (Owner owner : owners) {
-            if (maxFencingToken != null && owner.fencingToken > maxFencingToken) {
-                throw changed("'" + owner.userId + "' has acquired the lock in the meantime");
+            if (owner.fencingToken > maxFencingToken) {
+                throw refusal("'" + owner.userId + "' has acquired the lock in the meantime");
             }
         }
     }
 
-    private static AdminException changed(String what) {
-        return new AdminException(409, what + ", so nothing was changed");
+    private static AdminException refusal(String reason) {
+        return new AdminException(409, reason + ", so nothing was changed");
     }
 }

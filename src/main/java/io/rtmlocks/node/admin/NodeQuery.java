@@ -76,6 +76,11 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         return parameters.getString("lockName");
     }
 
+    /** @return the token that guards a revocation or a removal, or 0 for none */
+    long fencingToken() {
+        return parameters.getLong("fencingToken", 0L);
+    }
+
     /** @return the parameter, or an empty text */
     String optionalText(String name) {
         String text = parameters.getString(name);

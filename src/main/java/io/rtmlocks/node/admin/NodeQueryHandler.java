@@ -70,8 +70,9 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 query.channel(),
                                 query.lockName(),
                                 query.parameters().getString("owner"),
-                                new Revocation(query.optionalText("revokedBy"), query.optionalText("reason"))));
-            case REMOVE -> execute(query, new Request.RemoveLock(query.channel(), query.lockName(), false));
+                                new Revocation(query.optionalText("revokedBy"), query.optionalText("reason")),
+ query.fencingToken()));
+            case REMOVE -> execute(query, new Request.RemoveLock(query.channel(), query.lockName(), query.parameters().getBoolean("onlyIfFree", false), query.fencingToken()));
             case DISCONNECT -> disconnect(sessionFilter(query.parameters()));
             case REFUSED_EVENTS ->
                 queryReplicas(NodeQueryHandler::refusedEvents).map(replicas -> JsonObject.of("shards", replicas));
@@ -173,6 +174,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         ended.addAll(shard.view().recordedHolds(channel, query.lockName(), LockHistory.PER_LOCK_MAX));
         JsonObject reply = replicaOf(shard)
                 .put("lastIndex", shard.lastIndex())
+                .put("checksTokens", shard.view().checksFencingTokens())
                 .put("history", json(shard.history().transitionsOf(channel, query.lockName())))
                 .put("endedHolds", json(ended))
                 .put("lastingHolds", json(shard.view().lastingHolds(channel, query.lockName())));

@@ -8,6 +8,7 @@ import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,12 +70,53 @@ class LockActionsTest {
     void revocationWithAToken_endsOnlyThatGrant() {
         acquire(node.login("alice"), "shared");
         long tokenOfBob = acquire(node.login("bob"), "shared");
-        acquire(node.login("carol"), "shared");
+        acquire(node.login("bob"), "shared");
 
         assertThat(post("revoke", "fencingToken", tokenOfBob).body().getString("owner")).isEqualTo("bob");
 
         assertThat(post("revoke", "fencingToken", tokenOfBob).status()).isEqualTo(409);
-        assertThat(fieldValues(lock(), "holders", "userId")).isEqualTo(List.of("alice", "carol"));
+        assertThat(fieldValues(lock(), "holders", "userId")).isEqualTo(List.of("alice", "bob"));
+    }
+
+    /** The leader's report is replaced by an earlier one, as if the owner had changed just after it. */
+    @ParameterizedTest
+    @CsvSource({"remove, false", "remove, true", "revoke, true"})
+    void ownerComesAfterTheLeadersReport_shardRefuses(String action, boolean wasHeld) {
+        TestClient alice = node.login("alice");
+        long tokenOfAlice = acquire(alice, "exclusive");
+        JsonObject held = lock();
+        alice.callLock("releaseLock", "l");
+        JsonObject earlier = wasHeld ? held : lock();
+        TestClient bob = node.login("bob");
+        acquire(bob, "exclusive");
+        changeReports(report -> report.put("lock", earlier));
+
+        assertThat(post(action, "maxFencingToken", tokenOfAlice).status()).isEqualTo(409);
+
+        assertThat(bob.lockView("l").getString("owner")).isEqualTo("bob");
+    }
+
+    @Test
+    void leaderOfThePreviousRelease_revokesByUser_unlessThatEndsOtherGrants() {
+        long tokenOfAlice = acquire(node.login("alice"), "shared");
+        long tokenOfBob = acquire(node.login("bob"), "shared");
+        acquire(node.login("bob"), "shared");
+        changeReports(report -> report.remove("checksTokens"));
+
+        assertThat(post("revoke", "fencingToken", tokenOfBob).error()).contains("until all nodes are upgraded");
+        assertThat(post("revoke", "fencingToken", tokenOfAlice).status()).isEqualTo(200);
+        assertThat(post("revoke", "fencingToken", tokenOfAlice).status()).isEqualTo(409);
+
+        assertThat(fieldValues(lock(), "holders", "userId")).isEqualTo(List.of("bob", "bob"));
+    }
+
+    private void changeReports(Consumer<JsonObject> change) {
+        node.vertx().eventBus().addOutboundInterceptor(delivery -> {
+            if (delivery.body() instanceof JsonObject body && body.containsKey("lock")) {
+                change.accept(body);
+            }
+            delivery.next();
+        });
     }
 
     @ParameterizedTest
