@@ -180,7 +180,8 @@ final class AdminApiOptions extends ConsoleCommand {
             JsonObject body = new JsonObject(response.body());
             if (response.status() != 200) {
                 String error = body.getString("error", "the node responded with HTTP status " + response.status());
-                throw new FailedException(body.getBoolean("canForce", false) ? error + " (--force overrides this)" : error);
+                throw new FailedException(
+                        body.getBoolean("canForce", false) ? error + " (--force overrides this)" : error);
             }
             return body;
         } catch (DecodeException e) {

@@ -35,7 +35,9 @@ record LockReport(ConsoleCommand command) {
                         textOf(waiter, "sessionId"),
                         textOf(waiter, "node"),
                         textOf(waiter, "message")));
-        int unlisted = lock == null ? 0 : lock.getInteger("waiters") - lock.getJsonArray("queue").size();
+        int unlisted = lock == null
+                ? 0
+                : lock.getInteger("waiters") - lock.getJsonArray("queue").size();
         if (unlisted > 0) {
             command.out().println("and " + unlisted + " more waiting");
         }

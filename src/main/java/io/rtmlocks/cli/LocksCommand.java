@@ -272,7 +272,10 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--owner", paramLabel = "USER", description = "Revoke only if this user owns the lock.")
                     @Nullable
                     String owner,
-            @Option(names = "--fencing-token", paramLabel = "N", description = "Revoke only the grant that has this fencing token.")
+            @Option(
+                            names = "--fencing-token",
+                            paramLabel = "N",
+                            description = "Revoke only the grant that has this fencing token.")
                     @Nullable
                     Long fencingToken,
             @Option(names = "--reason", paramLabel = "TEXT", description = "The reason to show to the owner.") @Nullable
@@ -287,8 +290,11 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print the result as JSON.") boolean json)
             throws FailedException, InterruptedException {
         String path = target.path("/revoke");
-        JsonObject body =
-                new JsonObject().put("owner", owner).put("fencingToken", fencingToken).put("reason", reason).put("revokedBy", revokedBy);
+        JsonObject body = new JsonObject()
+                .put("owner", owner)
+                .put("fencingToken", fencingToken)
+                .put("reason", reason)
+                .put("revokedBy", revokedBy);
         // Leave out the options that were not given, because a node of an earlier release refuses unknown fields.
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject response = admin.post(path, body);

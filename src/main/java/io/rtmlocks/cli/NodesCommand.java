@@ -104,7 +104,8 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
             footer = {"", "Example: rtm-locks nodes remove node-4"})
     void remove(
             @Mixin AdminApiOptions admin,
-            @Option(names = "--force", description = "Remove the node even if fewer than three running nodes remain.") boolean isForced,
+            @Option(names = "--force", description = "Remove the node even if fewer than three running nodes remain.")
+                    boolean isForced,
             @Parameters(paramLabel = "NAME", description = "The node's node.name.") String name)
             throws FailedException, InterruptedException {
         JsonObject node = find(admin, name)
@@ -127,7 +128,9 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
 
     private static void requestRemoval(AdminApiOptions admin, String name, boolean isForced)
             throws FailedException, InterruptedException {
-        admin.post(AdminApiOptions.path("nodes/{node}/remove", name), isForced ? JsonObject.of("force", true) : new JsonObject());
+        admin.post(
+                AdminApiOptions.path("nodes/{node}/remove", name),
+                isForced ? JsonObject.of("force", true) : new JsonObject());
     }
 
     /** The shards of which the node still has a replica. */

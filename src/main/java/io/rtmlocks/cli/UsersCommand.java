@@ -132,17 +132,20 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                             description = "Who is signing the user out. Clients see this name.")
                     @Nullable
                     String revokedBy,
-            @Option(names = "--force", description = "Accept an unknown user id that begins or ends with a space.") boolean isForced,
+            @Option(names = "--force", description = "Accept an unknown user id that begins or ends with a space.")
+                    boolean isForced,
             @Parameters(paramLabel = "USER", description = "The user id.") String userId,
             @Option(names = "--json", description = "Print the result as JSON.") boolean json)
             throws FailedException, InterruptedException {
         Long banSeconds = ban == null ? null : Math.max(1, ban.toSeconds());
-        JsonObject body = JsonObject.of("banSeconds", banSeconds, "reason", reason, "revokedBy", revokedBy, "force", isForced ? true : null);
+        JsonObject body = JsonObject.of(
+                "banSeconds", banSeconds, "reason", reason, "revokedBy", revokedBy, "force", isForced ? true : null);
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject reply = admin.post(path("users/{userId}/sign-out", userId), body);
         JsonObject block = reply.getJsonObject("block");
         if (!reply.getBoolean("known", true)) {
-            err().println("No sessions, locks or storage of '" + userId + "' were found. Unless the user is offline, check the id.");
+            err().println("No sessions, locks or storage of '" + userId
+                    + "' were found. Unless the user is offline, check the id.");
         }
         if (json) {
             out().printJson(reply);
@@ -150,8 +153,8 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
         }
         Gaps gaps = Gaps.of(reply);
         boolean isBanned = block.containsKey("bannedUntil");
-        out().println(userId + (isBanned ? " is banned." : " is signed out.") + " Sessions ended: " + reply.getInteger("sessions")
-                + (gaps.isComplete() ? "." : " or more (" + gaps.reason() + ")."));
+        out().println(userId + (isBanned ? " is banned." : " is signed out.") + " Sessions ended: "
+                + reply.getInteger("sessions") + (gaps.isComplete() ? "." : " or more (" + gaps.reason() + ")."));
         out().println(
                         isBanned
                                 ? "Every login is refused until " + LockReport.time(block, "bannedUntil") + "."

@@ -153,7 +153,9 @@ final class SignOuts {
 
     /** The block that a further change must build on, which may still be on its way to the shards. */
     private @Nullable UserBlock latestBlockOf(String userId) {
-        return Stream.concat(Stream.ofNullable(blocks.of(userId)), unconfirmed.stream().map(Unconfirmed::block))
+        return Stream.concat(
+                        Stream.ofNullable(blocks.of(userId)),
+                        unconfirmed.stream().map(Unconfirmed::block))
                 .filter(block -> block.userId().equals(userId))
                 .max(Comparator.comparingLong(UserBlock::stampMillis))
                 .orElse(null);

@@ -72,7 +72,8 @@ class AdminPageActionsTest {
         page.navigate(AdminPages.url(port) + "#/user/Mallory");
         assertThat(page.locator("#user-title")).hasText("Mallory");
         ban(page);
-        assertThat(page.locator("#outcome.warning")).containsText("No sessions, locks or storage of this user were found");
+        assertThat(page.locator("#outcome.warning"))
+                .containsText("No sessions, locks or storage of this user were found");
         PageChecks.takeScreenshot(page, "admin-unknown-user");
     }
 
@@ -89,7 +90,8 @@ class AdminPageActionsTest {
         assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
 
         page.getByLabel("Revoke from bob").click();
-        assertThat(page.locator("#confirm-text")).containsText("bob loses the lock and is notified. The other 2 owners keep it.");
+        assertThat(page.locator("#confirm-text"))
+                .containsText("bob loses the lock and is notified. The other 2 owners keep it.");
         assertThat(page.locator("#confirm-text")).not().containsText("waiter");
         confirm(page);
 
@@ -116,9 +118,13 @@ class AdminPageActionsTest {
 
         confirm(page);
 
-        assertThat(page.locator("#outcome.failed")).containsText("Remove failed: 'alice' has acquired the lock in the meantime");
+        assertThat(page.locator("#outcome.failed"))
+                .containsText("Remove failed: 'alice' has acquired the lock in the meantime");
         assertThat(alice.lockView("l").getString("owner")).isEqualTo("alice");
-        PageChecks.inBothThemes(page, "admin-failed", () -> assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of()));
+        PageChecks.inBothThemes(
+                page,
+                "admin-failed",
+                () -> assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of()));
         Object failureColour = styleOf(page.locator("#outcome"), "color");
 
         page.getByText("Remove the lock …").click();
@@ -153,7 +159,8 @@ class AdminPageActionsTest {
         assertThat(disabled).isDisabled();
 
         for (String property : List.of("color", "borderStyle", "cursor")) {
-            assertThat(styleOf(disabled, property)).isNotEqualTo(styleOf(page.getByText("Remove the lock …"), property));
+            assertThat(styleOf(disabled, property))
+                    .isNotEqualTo(styleOf(page.getByText("Remove the lock …"), property));
         }
     }
 
@@ -167,7 +174,9 @@ class AdminPageActionsTest {
         page.getByText("Revoke …").click();
 
         PageChecks.takeScreenshotOfWindow(page, "admin-narrow-dialog");
-        assertThat(page.locator("#confirm").evaluate("(dialog) => dialog.scrollWidth - dialog.clientWidth + dialog.scrollTop")).isEqualTo(0);
+        assertThat(page.locator("#confirm")
+                        .evaluate("(dialog) => dialog.scrollWidth - dialog.clientWidth + dialog.scrollTop"))
+                .isEqualTo(0);
         confirm(page);
         assertThat(page.locator("#status")).containsText("lost the lock");
         PageChecks.takeScreenshotOfWindow(page, "admin-narrow-outcome");

@@ -39,9 +39,17 @@ class AdminPageClusterIT {
         Vertx vertx = Vertx.vertx();
         try {
             Map<String, String> settings = Map.of(
-                    "data.dir", folder.toString(), "cluster.initBefore", "", "http.port", "0", "management.port", "" + port);
+                    "data.dir",
+                    folder.toString(),
+                    "cluster.initBefore",
+                    "",
+                    "http.port",
+                    "0",
+                    "management.port",
+                    "" + port);
             Future<Node> unused = Node.start(vertx, TestSettings.config(settings));
-            await().ignoreExceptionsInstanceOf(AssertionError.class).until(() -> new AdminClient(port).get("nodes") != null);
+            await().ignoreExceptionsInstanceOf(AssertionError.class)
+                    .until(() -> new AdminClient(port).get("nodes") != null);
 
             Page page = pages.open(port, "");
 
@@ -90,7 +98,8 @@ class AdminPageClusterIT {
             confirm(page);
 
             assertThat(page.locator("#outcome.failed")).containsText("nothing was changed");
-            assertThat(new AdminClient(port).get("blocks").getJsonArray("blocks")).isEmpty();
+            assertThat(new AdminClient(port).get("blocks").getJsonArray("blocks"))
+                    .isEmpty();
         }
     }
 }

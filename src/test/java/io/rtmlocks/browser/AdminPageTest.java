@@ -158,7 +158,8 @@ class AdminPageTest {
         page.getByRole(AriaRole.LINK, new Page.GetByRoleOptions().setName("free"))
                 .click();
         Locator owners = page.locator("#lock table:has(caption:text-is('Owners')) tbody tr");
-        assertThat(page.locator("#lock table:has(caption:text-is('History')) tbody tr")).hasCount(100);
+        assertThat(page.locator("#lock table:has(caption:text-is('History')) tbody tr"))
+                .hasCount(100);
         assertThat(page.getByText("Only the latest 100 events are shown.")).isVisible();
         assertThat(owners).hasCount(10);
         PageChecks.takeScreenshot(page, "admin-long-history");
@@ -371,11 +372,13 @@ class AdminPageTest {
 
     @Test
     void afterLogOutOrRefusalOfTheToken_noDataIsShown() {
-        Page page = pages.open(withLocks(startNode("management.token", TOKEN)).node().managementPort(), "");
+        Page page = pages.open(
+                withLocks(startNode("management.token", TOKEN)).node().managementPort(), "");
         logIn(page, TOKEN);
         assertThat(page.locator("#locks")).containsText("seat-12");
 
-        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Log out")).click();
+        page.getByRole(AriaRole.BUTTON, new Page.GetByRoleOptions().setName("Log out"))
+                .click();
 
         assertThat(page.locator("#login")).isVisible();
         assertThat(page.locator("body")).not().containsText("seat-12");
@@ -501,7 +504,8 @@ class AdminPageTest {
 
         assertThat(page.locator("#locks")).containsText("Only the first 500 locks are shown.");
         openLock(page);
-        assertThat(page.getByText("Only the first 100 of 102 waiters are shown.")).isVisible();
+        assertThat(page.getByText("Only the first 100 of 102 waiters are shown."))
+                .isVisible();
     }
 
     private RunningNode startNode(String... settings) {

@@ -66,7 +66,13 @@ class UsersCommandTest {
         String withNoBreakSpace = "mallory" + (char) 0xa0;
         StringWriter text = new StringWriter();
 
-        int status = Commands.run(text, text, "users", "sign-out", "--url=http://127.0.0.1:" + node.node().managementPort(), withNoBreakSpace);
+        int status = Commands.run(
+                text,
+                text,
+                "users",
+                "sign-out",
+                "--url=http://127.0.0.1:" + node.node().managementPort(),
+                withNoBreakSpace);
 
         assertThat(status).isEqualTo(ExitStatus.FAILED);
         assertThat(text.toString()).contains("did you mean 'mallory'?", "--force");
@@ -76,14 +82,18 @@ class UsersCommandTest {
     @Test
     void waitsAndKeptLocksOfAUser_areFoundAndDescribed() {
         TestClient alice = node.login("alice");
-        long token = alice.callLock("acquireLock", "seat", "create", true, "keepSeconds", 900).getLong("fencingToken");
+        long token = alice.callLock("acquireLock", "seat", "create", true, "keepSeconds", 900)
+                .getLong("fencingToken");
         alice.call("logout");
         for (int i = 0; i <= LockView.QUEUE_SHOWN_MAX; i++) {
             node.login("bob" + i).queueFor("seat");
         }
 
         assertThat(run("locks list --find BOB100")).contains("c/seat");
-        assertThat(run("locks show c/seat")).doesNotContain("lost it").contains("and 1 more waiting").containsPattern("kept for alice for \\d+ s");
+        assertThat(run("locks show c/seat"))
+                .doesNotContain("lost it")
+                .contains("and 1 more waiting")
+                .containsPattern("kept for alice for \\d+ s");
         assertThat(run("locks revoke --fencing-token " + token + " c/seat")).contains("alice no longer owns");
     }
 

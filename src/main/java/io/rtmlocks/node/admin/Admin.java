@@ -113,7 +113,11 @@ public final class Admin implements Handler<HttpServerRequest> {
         AdminRequest request = new AdminRequest(
                 AdminRoute.SIGN_OUT, Map.of("userId", userId), MultiMap.caseInsensitiveMultiMap(), body);
         return Future.succeededFuture(request)
-                .compose(checked -> audited(checked, caller, remoteAddress, () -> users.signOut(checked.userId(), checked.banSeconds(), checked.revocation(), true)))
+                .compose(checked -> audited(
+                        checked,
+                        caller,
+                        remoteAddress,
+                        () -> users.signOut(checked.userId(), checked.banSeconds(), checked.revocation(), true)))
                 .recover(failure -> Future.failedFuture(toAdminException(failure)));
     }
 
@@ -162,7 +166,8 @@ public final class Admin implements Handler<HttpServerRequest> {
         }
     }
 
-    private Future<JsonObject> audited(AdminRequest request, String operator, String remoteAddress, Supplier<Future<JsonObject>> action) {
+    private Future<JsonObject> audited(
+            AdminRequest request, String operator, String remoteAddress, Supplier<Future<JsonObject>> action) {
         request.checkBody();
         return action.get().onComplete(done -> {
             JsonObject outcome = done.succeeded()
@@ -182,7 +187,8 @@ public final class Admin implements Handler<HttpServerRequest> {
             case USERS -> users.largest(request.userOrder(), request.limit());
             case USER -> users.user(request.userId());
             case BLOCKS -> users.blocks(request.blocksLimit());
-            case SIGN_OUT -> users.signOut(request.userId(), request.banSeconds(), request.revocation(), request.isForced());
+            case SIGN_OUT ->
+                users.signOut(request.userId(), request.banSeconds(), request.revocation(), request.isForced());
             case UNBLOCK -> users.unblock(request.userId());
             case DELETE_STORAGE -> cluster.deleteStorage(request.channel());
             case LOCKS -> cluster.list(Kind.LOCKS, request.listFilter());

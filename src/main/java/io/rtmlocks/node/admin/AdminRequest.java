@@ -247,8 +247,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private String searchText(String name) {
         String text = Objects.requireNonNullElse(queryParameters.get(name), "");
         if (text.length() > NameRules.BYTES_MAX) {
-            throw AdminException.badRequest(
-                    name + " is too long: the limit is " + NameRules.BYTES_MAX + " characters");
+            throw AdminException.badRequest(name + " is too long: the limit is " + NameRules.BYTES_MAX + " characters");
         }
         return text;
     }

@@ -318,7 +318,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return queries.queryAll(lockQuery(Kind.LOCK, position)).map(replies -> {
             gapsOfLock(replies, position).requireNone(503, "nothing was changed: try again");
             JsonObject reply = currentLeader(replies.byAddress().values());
-            return new Leader(leaderAddress(replies), reply.getJsonObject("lock"), reply.getBoolean("checksTokens", false));
+            return new Leader(
+                    leaderAddress(replies), reply.getJsonObject("lock"), reply.getBoolean("checksTokens", false));
         });
     }
 
@@ -385,7 +386,8 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return list(Kind.CHANNELS, filter).compose(before -> {
             Gaps.of(before).requireNone(503, "nothing was changed: try again");
             boolean hadKeys = objects(before, "channels").anyMatch(each -> each.getInteger("storageKeys") > 0);
-            return leaderOf(channel).compose(leader -> execute(leader, Kind.DELETE_STORAGE, channel))
+            return leaderOf(channel)
+                    .compose(leader -> execute(leader, Kind.DELETE_STORAGE, channel))
                     .map(select(channel, "channel", "channelType").put("changed", hadKeys));
         });
     }

@@ -24,7 +24,8 @@ record LockActions(ClusterView cluster) {
     /** @param fields the body of the request */
     Future<JsonObject> revoke(JsonObject position, JsonObject fields) {
         return cluster.leaderOf(position)
-                .compose(leader -> cluster.execute(leader, Kind.REVOKE, revocation(leader, fields).mergeIn(position)));
+                .compose(leader -> cluster.execute(
+                        leader, Kind.REVOKE, revocation(leader, fields).mergeIn(position)));
     }
 
     /** The parameters of a revocation, with the guard that this leader's shard can check. */
@@ -53,12 +54,14 @@ record LockActions(ClusterView cluster) {
      */
     private static String soleUserOf(long token, List<Owner> owners, @Nullable String expectedUser) {
         String userId = owners.stream()
-                .filter(each -> each.fencingToken == token && (expectedUser == null || expectedUser.equals(each.userId)))
+                .filter(each ->
+                        each.fencingToken == token && (expectedUser == null || expectedUser.equals(each.userId)))
                 .findFirst()
                 .orElseThrow(() -> refusal("the lock has no such owner with the fencing token " + token))
                 .userId;
         if (owners.stream().filter(each -> each.userId.equals(userId)).count() > 1) {
-            throw refusal("'" + userId + "' has several grants, which cannot be revoked singly until all nodes are upgraded");
+            throw refusal(
+                    "'" + userId + "' has several grants, which cannot be revoked singly until all nodes are upgraded");
         }
         return userId;
     }

@@ -45,7 +45,8 @@ record NodeActions(AdminNode node, ClusterView cluster, NodeQueries queries) {
             if (problem != null) {
                 throw new AdminException(409, problem);
             }
-            boolean isChange = find(listing, name).filter(NodeActions::isLeaving).isEmpty();
+            boolean isChange =
+                    find(listing, name).filter(NodeActions::isLeaving).isEmpty();
             if (isChange && !isForced) {
                 refuse(removalDanger(othersThan(name, listing)));
             }

@@ -71,8 +71,15 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 query.lockName(),
                                 query.parameters().getString("owner"),
                                 new Revocation(query.optionalText("revokedBy"), query.optionalText("reason")),
- query.fencingToken()));
-            case REMOVE -> execute(query, new Request.RemoveLock(query.channel(), query.lockName(), query.parameters().getBoolean("onlyIfFree", false), query.fencingToken()));
+                                query.fencingToken()));
+            case REMOVE ->
+                execute(
+                        query,
+                        new Request.RemoveLock(
+                                query.channel(),
+                                query.lockName(),
+                                query.parameters().getBoolean("onlyIfFree", false),
+                                query.fencingToken()));
             case DISCONNECT -> disconnect(sessionFilter(query.parameters()));
             case REFUSED_EVENTS ->
                 queryReplicas(NodeQueryHandler::refusedEvents).map(replicas -> JsonObject.of("shards", replicas));

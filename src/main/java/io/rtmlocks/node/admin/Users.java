@@ -104,7 +104,8 @@ record Users(AdminNode node, NodeQueries queries) {
     /** The reply says whether the service knew the user. If it did not, the user is offline, or the id is mistyped. */
     Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation, boolean isForced) {
         return usageOf(List.of(userId)).compose(usage -> {
-            boolean isKnown = UserUsage.hasAnything(UserUsage.merge(usage).getOrDefault(userId, UserUsage.nothing(userId)));
+            boolean isKnown =
+                    UserUsage.hasAnything(UserUsage.merge(usage).getOrDefault(userId, UserUsage.nothing(userId)));
             if (!isKnown && !isForced && !PastedText.trim(userId).equals(userId)) {
                 throw AdminException.unlessForced("the user id begins or ends with a space or an invisible character,"
                         + " and the service knows no such user: did you mean '" + PastedText.trim(userId) + "'?");
@@ -165,10 +166,12 @@ record Users(AdminNode node, NodeQueries queries) {
                                 + " shards did not answer in time. They follow as soon as they are back; repeat the request to make sure");
             case UNKNOWN ->
                 throw new AdminException(
-                        504, "no shard answered in time, so the change is not in force yet and may be lost: repeat the request");
+                        504,
+                        "no shard answered in time, so the change is not in force yet and may be lost: repeat the request");
             case UNAVAILABLE ->
                 throw new AdminException(
-                        503, "this node reaches no shard, so nothing was changed: try again when the cluster has a quorum");
+                        503,
+                        "this node reaches no shard, so nothing was changed: try again when the cluster has a quorum");
             case FULL ->
                 throw new AdminException(
                         409,

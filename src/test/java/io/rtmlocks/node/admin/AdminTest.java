@@ -348,7 +348,8 @@ class AdminTest {
         loginAsOwner("alice", "stuck");
         node.login("bob").queueFor("stuck");
 
-        assertThat(fieldValues(operator.get("attention"), "contended", "lockName")).containsExactly("stuck");
+        assertThat(fieldValues(operator.get("attention"), "contended", "lockName"))
+                .containsExactly("stuck");
     }
 
     @ParameterizedTest
@@ -357,7 +358,8 @@ class AdminTest {
         loginAsOwner("alice", "seat-ä").callLock("setLock", "other");
         node.login("bob").queueFor("seat-ä");
 
-        assertThat(fieldValues(operator.get("locks?find=" + text), "locks", "lockName")).containsExactly("seat-ä");
+        assertThat(fieldValues(operator.get("locks?find=" + text), "locks", "lockName"))
+                .containsExactly("seat-ä");
         assertThat(operator.get("locks?contains=" + text).getJsonArray("locks")).isEmpty();
         assertThat(operator.get("locks?find=.*").getJsonArray("locks")).isEmpty();
     }
@@ -366,7 +368,12 @@ class AdminTest {
     void actionsThatChangeNothing_areRecordedAsSuch() {
         operator.post("users/carol/sign-out", EMPTY_BODY);
         node.login("alice")
-                .callSuccessfully("setChannelMetadata", "channel", "c", "data", JsonArray.of(JsonObject.of("key", "k", "value", "v")));
+                .callSuccessfully(
+                        "setChannelMetadata",
+                        "channel",
+                        "c",
+                        "data",
+                        JsonArray.of(JsonObject.of("key", "k", "value", "v")));
         for (String path : List.of("users/carol/unblock", "channels/MESSAGE/c/delete-storage")) {
             assertThat(operator.post(path, EMPTY_BODY).getBoolean("changed")).isTrue();
             assertThat(operator.post(path, EMPTY_BODY).getBoolean("changed")).isFalse();
@@ -384,13 +391,17 @@ class AdminTest {
     void drainOfTheOnlyNode_mustBeForcedOnce() {
         TestClient alice = node.login("alice");
 
-        AdminClient.Reply refused = operator.send("POST", "nodes/node-1/drain", "{}", "Content-Type", "application/json");
+        AdminClient.Reply refused =
+                operator.send("POST", "nodes/node-1/drain", "{}", "Content-Type", "application/json");
 
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.body().getBoolean("canForce")).isTrue();
         alice.callLock("setLock", "l");
-        assertThat(operator.post("nodes/node-1/drain", JsonObject.of("force", true)).getBoolean("changed")).isTrue();
-        assertThat(operator.post("nodes/node-1/drain", EMPTY_BODY).getBoolean("changed")).isFalse();
+        assertThat(operator.post("nodes/node-1/drain", JsonObject.of("force", true))
+                        .getBoolean("changed"))
+                .isTrue();
+        assertThat(operator.post("nodes/node-1/drain", EMPTY_BODY).getBoolean("changed"))
+                .isFalse();
     }
 
     @Test

@@ -57,8 +57,8 @@ class AuditLogTest {
         try (RunningNode node = RunningNode.withoutRateLimits()) {
             AdminClient operator = new AdminClient(node.node().managementPort());
 
-            List<ILoggingEvent> logged =
-                    eventsOf("io.rtmlocks.node.Node", () -> operator.post("nodes/node-1/drain", JsonObject.of("force", true)));
+            List<ILoggingEvent> logged = eventsOf(
+                    "io.rtmlocks.node.Node", () -> operator.post("nodes/node-1/drain", JsonObject.of("force", true)));
 
             assertThat(logged).singleElement().hasToString("[INFO] " + LogEvent.DRAINING.message());
         }

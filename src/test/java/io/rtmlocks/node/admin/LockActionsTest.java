@@ -31,7 +31,11 @@ class LockActionsTest {
 
     private AdminClient.Reply post(String action, String field, Object value) {
         return operator.send(
-                "POST", "locks/MESSAGE/c/l/" + action, JsonObject.of(field, value).encode(), "Content-Type", "application/json");
+                "POST",
+                "locks/MESSAGE/c/l/" + action,
+                JsonObject.of(field, value).encode(),
+                "Content-Type",
+                "application/json");
     }
 
     private JsonObject lock() {
@@ -51,7 +55,8 @@ class LockActionsTest {
         assertThat(lock().getInteger("holderCount")).isEqualTo(2);
         assertThat(post(action, "maxFencingToken", tokenOfBob).status()).isEqualTo(200);
         assertThat(operator.get("actions").getJsonArray("actions").stream().map(each -> ((JsonObject) each).getMap()))
-                .anySatisfy(done -> assertThat(done).containsEntry("owner", "alice").containsEntry("holderCount", 2));
+                .anySatisfy(
+                        done -> assertThat(done).containsEntry("owner", "alice").containsEntry("holderCount", 2));
     }
 
     @Test
@@ -63,7 +68,9 @@ class LockActionsTest {
         assertThat(post("remove", "maxFencingToken", 0).status()).isEqualTo(409);
 
         alice.callLock("releaseLock", "l");
-        assertThat(post("remove", "maxFencingToken", 0).body().fieldNames()).contains("lockName").doesNotContain("owner");
+        assertThat(post("remove", "maxFencingToken", 0).body().fieldNames())
+                .contains("lockName")
+                .doesNotContain("owner");
     }
 
     @Test
@@ -72,7 +79,8 @@ class LockActionsTest {
         long tokenOfBob = acquire(node.login("bob"), "shared");
         acquire(node.login("bob"), "shared");
 
-        assertThat(post("revoke", "fencingToken", tokenOfBob).body().getString("owner")).isEqualTo("bob");
+        assertThat(post("revoke", "fencingToken", tokenOfBob).body().getString("owner"))
+                .isEqualTo("bob");
 
         assertThat(post("revoke", "fencingToken", tokenOfBob).status()).isEqualTo(409);
         assertThat(fieldValues(lock(), "holders", "userId")).isEqualTo(List.of("alice", "bob"));

@@ -24,11 +24,13 @@ class NodeActionsTest {
     @Test
     void removal_needsThreeOthersThatRunAndStay() {
         assertThat(removalDanger(List.of(ready("a"), ready("b"), ready("c")))).isEmpty();
-        assertThat(removalDanger(List.of(ready("a"), ready("b"), ready("c"), down("d")))).isEmpty();
+        assertThat(removalDanger(List.of(ready("a"), ready("b"), ready("c"), down("d"))))
+                .isEmpty();
 
         assertThat(removalDanger(List.of(ready("a"), ready("b")))).contains("[a, b]");
         assertThat(removalDanger(List.of(ready("a"), ready("b"), down("c")))).contains("[a, b]");
-        assertThat(removalDanger(List.of(ready("a"), ready("b"), ready("c").put("leaving", true)))).contains("[a, b]");
+        assertThat(removalDanger(List.of(ready("a"), ready("b"), ready("c").put("leaving", true))))
+                .contains("[a, b]");
     }
 
     @Test
@@ -43,7 +45,8 @@ class NodeActionsTest {
     void drain_needsAStoppableNode() {
         List<JsonObject> others = List.of(ready("b"), ready("c"));
 
-        assertThat(drainDanger(ready("a").put("whyNeeded", "no quorum"), others)).isEqualTo("no quorum");
+        assertThat(drainDanger(ready("a").put("whyNeeded", "no quorum"), others))
+                .isEqualTo("no quorum");
         assertThat(drainDanger(down("a"), others)).contains("unknown");
     }
 }

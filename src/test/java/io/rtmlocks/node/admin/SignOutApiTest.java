@@ -141,8 +141,11 @@ class SignOutApiTest {
         assertThat(operator.get("blocks").getJsonArray("blocks")).isEmpty();
 
         login("eve ", signed(token("eve ", 600)));
-        assertThat(operator.post("users/eve%20/sign-out", new JsonObject()).getBoolean("known")).isTrue();
-        assertThat(operator.post("users/mallory%20/sign-out", JsonObject.of("force", true)).getBoolean("known")).isFalse();
+        assertThat(operator.post("users/eve%20/sign-out", new JsonObject()).getBoolean("known"))
+                .isTrue();
+        assertThat(operator.post("users/mallory%20/sign-out", JsonObject.of("force", true))
+                        .getBoolean("known"))
+                .isFalse();
     }
 
     @Test

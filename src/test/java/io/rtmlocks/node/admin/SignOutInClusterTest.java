@@ -71,7 +71,8 @@ class SignOutInClusterTest {
 
         assertThat(reply.getInteger("httpStatus")).as(reply.encode()).isEqualTo(status);
         assertThat(reply.getString("error")).contains(error);
-        assertThat(cluster.admin(0, HttpMethod.GET, "blocks").getJsonArray("blocks")).isEmpty();
+        assertThat(cluster.admin(0, HttpMethod.GET, "blocks").getJsonArray("blocks"))
+                .isEmpty();
     }
 
     private JsonObject login(int node) {
