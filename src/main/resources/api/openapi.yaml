@@ -90,8 +90,7 @@ info:
       HMAC-SHA256 of `ID.TIMESTAMP.BODY`. The key is the part of the secret after `whsec_`, decoded from Base64.
 
     An attempt succeeds if a complete response with a 2xx status arrives within 15 s. After anything else, including a redirect, the event
-    is sent again after about a second, and the wait doubles up to a minute. A `Retry-After` in seconds extends the wait to at most ten
-    minutes.
+    is sent again after about a second, and the wait doubles up to a minute. A `Retry-After` extends the wait to at most ten minutes.
 
     Every event is delivered at least once, unless a `journal.gap` covers it. The next event of a channel is sent when the one before it
     has been accepted or dropped. Each shard sends the events of up to four channels to a webhook at a time, so four channels with a

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard.webhook;
 
+import io.netty.handler.codec.DateFormatter;
 import io.rtmlocks.support.outbound.OutboundClient;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.time.NodeClocks;
@@ -10,8 +11,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Signs messages and posts them to the URL of a webhook. It has connections of its own, so that a slow receiver does not delay other
@@ -86,14 +89,28 @@ final class HttpEndpoint implements WebhookEndpoint {
         return List.of(credentials);
     }
 
-    private static Outcome outcomeOf(OutboundClient.Response response) {
+    private Outcome outcomeOf(OutboundClient.Response response) {
         int status = response.status();
         if (status >= SUCCESS_MIN && status <= SUCCESS_MAX) {
             return Outcome.DELIVERED;
         }
+        return new Outcome("status " + status, retryAfterMillis(response));
+    }
+
+    /** Reads {@code Retry-After}, which is a number of seconds or a date. A date counts from the receiver's clock, if it sends its time. */
+    private long retryAfterMillis(OutboundClient.Response response) {
         String retryAfter = Objects.requireNonNullElse(response.headers().get("retry-after"), "");
-        long retryAfterSeconds = retryAfter.matches("[0-9]{1,9}") ? Long.parseLong(retryAfter) : 0;
-        return new Outcome("status " + status, TimeUnit.SECONDS.toMillis(retryAfterSeconds));
+        if (retryAfter.matches("[0-9]{1,9}")) {
+            return TimeUnit.SECONDS.toMillis(Long.parseLong(retryAfter));
+        }
+        long nowMillis = utcMillisOf(response.headers().get("date")).orElseGet(clocks.utcMillis()::getAsLong);
+        return Math.max(0, utcMillisOf(retryAfter).orElse(nowMillis) - nowMillis);
+    }
+
+    private static Optional<Long> utcMillisOf(@Nullable String httpDate) {
+        return Optional.ofNullable(httpDate)
+                .map(DateFormatter::parseHttpDate)
+                .map(date -> date.toInstant().toEpochMilli());
     }
 
     private static Outcome outcomeOf(Throwable failure) {

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What goes over the wire, and what counts as delivered. */
 class HttpEndpointTest {
@@ -100,6 +102,27 @@ class HttpEndpointTest {
         assertThat(post(endpoint, MESSAGE)).isEqualTo(new Outcome("status 429", 7_000));
 
         assertThat(receiver.requests()).map(Receiver.Request::path).containsExactly("/hooks", "/hooks");
+    }
+
+    /** The node's clock shows 15:02:10.999 on that day. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    Thu, 25 Feb 2021 15:04:11 GMT    |                               | 120001
+                    Thursday, 25-Feb-21 15:04:11 GMT |                               | 120001
+                    Thu, 25 Feb 2021 11:00:30 GMT    | Thu, 25 Feb 2021 11:00:00 GMT | 30000
+                    Thu, 25 Feb 2021 15:00:00 GMT    |                               | 0
+                    soon                             | today                         | 0
+                    """)
+    void retryAfter_mayBeADate(String retryAfter, String date, long expectedMillis) {
+        receiver.respondWith(response -> {
+            if (date != null) {
+                response.putHeader("date", date);
+            }
+            response.setStatusCode(503).putHeader("retry-after", retryAfter).end();
+        });
+
+        assertThat(post(endpoint(Receiver.secret('a'), "", HttpEndpoint.TIMEOUT), MESSAGE))
+                .isEqualTo(new Outcome("status 503", expectedMillis));
     }
 
     @Test
