@@ -5,7 +5,7 @@ import http.client, itertools, json, os, time, urllib.error, urllib.request, uui
 def call(method, path, body=None, key=None):
     """Returns the status and the JSON of the response."""
     headers = {"Authorization": "Bearer " + os.environ["LOCK_TOKEN"], "Idempotency-Key": key or str(uuid.uuid4()),
-               "Content-Type": "application/json"}
+               "Content-Type": "application/json", "User-Agent": "my-backend"}  # some firewalls refuse urllib's own
     data = None if method == "GET" else json.dumps(body or {}).encode()  # some load balancers refuse a GET with a body
     for node in itertools.islice(itertools.cycle(os.environ["LOCK_NODES"].split()), 120):
         request = urllib.request.Request(f"{node}/v1/{path}", data, headers, method=method)

@@ -59,7 +59,8 @@ def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout
     base = (getattr(settings, "RTM_LOCKS_INTERNAL_URL", None) or settings.RTM_LOCKS_URL).rstrip("/")
     url = f"{base}/v1/channels/{quote(channel, safe='')}/locks" + (f"?{urlencode({'name': only})}" if only else "")
     token = login_token(user, [f"{channel}=get"], default_id=ANONYMOUS_ID)
-    request = Request(url, headers={"Authorization": f"Bearer {token}"})
+    # Some firewalls, such as Cloudflare's, refuse urllib's default User-Agent.
+    request = Request(url, headers={"Authorization": f"Bearer {token}", "User-Agent": "rtm-locks-django"})
     try:
         with urlopen(request, timeout=timeout_seconds) as response:
             locks = json.load(response)["locks"]

@@ -74,6 +74,11 @@ class SettingsTest(ShopTest):
                 self.client.post(self.url, self.open_form())
         self.assert_names("By Alice", "Desk")
 
+    def test_request_names_the_package_as_its_user_agent(self):
+        with patch("rtm_locks.service.urlopen", wraps=urlopen) as requests:
+            self.client.post(self.url, self.open_form())
+        self.assertEqual({call.args[0].get_header("User-agent") for call in requests.mock_calls}, {"rtm-locks-django"})
+
     def test_line_break_is_not_part_of_the_secret(self):
         with override_settings(RTM_LOCKS_SECRET=f"{settings.RTM_LOCKS_SECRET}\r\n"):
             self.client.post(self.url, self.open_form())
