@@ -46,6 +46,11 @@ class AlertsTest {
     }
 
     @Test
+    void noAlert_firesForOtherApps() throws IOException {
+        assertThat(rules()).allSatisfy(rule -> assertOnlyOfNodes((String) rule.get("expr")));
+    }
+
+    @Test
     void everyAlert_hasARemedy_andLinksToAnEntryOfTheRunbookThatNamesIt() throws IOException {
         Map<String, String> entries = new HashMap<>();
         for (String entry :
@@ -87,6 +92,7 @@ class AlertsTest {
                     assertThat(unknownNames(expr))
                             .as("%s: %s", panel.getString("title"), expr)
                             .isEmpty();
+                    assertOnlyOfNodes(expr);
                     expressions.add(expr);
                 });
             }
@@ -98,6 +104,13 @@ class AlertsTest {
                         .filter(name -> !allExpressions.contains(name)))
                 .as("metrics on no panel")
                 .isEmpty();
+    }
+
+    /** Other apps in the same Prometheus export the metrics of the JVM and of the process under the same names. */
+    private static void assertOnlyOfNodes(String expr) {
+        if (expr.contains("jvm_") || expr.contains("process_")) {
+            assertThat(expr.strip()).containsPattern("and on \\((job, )?instance\\) rtm_ready$");
+        }
     }
 
     @Test
