@@ -2,6 +2,7 @@
 package io.rtmlocks.wire;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Parses the notation {@code CHANNEL/LOCK}, which is used on the command line and in the rights of a login token. A backslash escapes the
@@ -10,6 +11,7 @@ import java.util.List;
 public final class LockPath {
 
     private static final char ESCAPE = '\\';
+    private static final Pattern ESCAPED = Pattern.compile("(?s)\\\\(.)");
 
     private LockPath() {}
 
@@ -46,7 +48,8 @@ public final class LockPath {
     }
 
     /**
-     * Reads the path of one lock.
+     * Reads the path of one lock. Only a slash and a backslash can be escaped here, because dropping the backslash of a name such as
+     * {@code CORP\alice} would select another lock.
      *
      * @return the names of the channel and of the lock
      * @throws IllegalArgumentException that says what is wrong with the path or with one of the names
@@ -66,6 +69,12 @@ public final class LockPath {
     }
 
     private static String unescape(String part) {
-        return part.replaceAll("(?s)\\\\(.)", "$1");
+        return ESCAPED.matcher(part).replaceAll(escape -> {
+            if (!escape.group(1).equals("/") && !escape.group(1).equals("\\")) {
+                throw new IllegalArgumentException(
+                        "\"" + part + "\" has a single backslash: write a backslash inside a name as \\\\");
+            }
+            return "$1";
+        });
     }
 }

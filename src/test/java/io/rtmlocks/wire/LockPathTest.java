@@ -28,6 +28,8 @@ class LockPathTest {
         "/backup, neither channel nor channel/lock",
         "nightly/, neither channel nor channel/lock",
         "docs/2024/plan, more than one slash",
+        "homes/CORP\\alice, write a backslash inside a name as \\\\",
+        "\\\\server\\share/plan, has a single backslash",
         "room/_admin, is reserved"
     })
     void invalidPath_isExplained(String path, String problem) {
