@@ -7,8 +7,7 @@ public class Editor {
     static Grant edit(LocksClient client, Runnable save) throws InterruptedException {
         return client.acquire("documents", "7", AcquireOptions.CREATE.onEnding(ending -> ending.revocation().ifPresent(chief -> {
             System.out.println(chief.revokedBy() + " takes over: " + chief.reason());
-            // A client's listeners run one at a time, so a save in this thread would delay the warnings for other documents.
-            new Thread(save).start();
+            save.run();
         })));
     }
 

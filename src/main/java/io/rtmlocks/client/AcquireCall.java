@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * ACQUIRING  | a list is part of a deadlock, and     | TURNS      | cancelAcquire; it requeues behind them
  *            |   calls of this client are behind it  |            |
  * ACQUIRING  | refused                               | DONE       | the call fails
+ * any        | a later call has removed the lock     | see below  | the call fails, and gives up
  * TURNS      | timeout, while another call of this   | DONE       | the call fails
  *            |   client is still ahead of it         |            |
  * ACQUIRING  | timeout                               | ACQUIRING  | cancelAcquire; the reply decides
@@ -65,6 +67,9 @@ final class AcquireCall {
     private boolean isWaiting;
     private Requests.@Nullable Request request;
     private Requests.@Nullable Request cancelledRequest;
+
+    /** The unsent request that keeps this call's place in the {@link LockOrder}. */
+    private Requests.@Nullable Request reservation;
 
     /**
      * Set when the timeout expires: the error to report if the lock turns out to be taken. The call does not fail at once, because a free
@@ -131,8 +136,40 @@ final class AcquireCall {
             String reason = "another call on this client holds the lock";
             fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
         }
+        if (state == State.TURNS && TurnOrder.isNext(this)) {
+            reserveRequest();
+        }
         turns.forEach(lock -> lock.call().ifPresent(AcquireCall::yieldIfInTheWay));
         return grants;
+    }
+
+    /** Keeps later requests for the locks from overtaking this call while it waits for an answer, such as that to a release. */
+    private void reserveRequest() {
+        turns.forEach(lock -> lock.next().ifPresent(AcquireCall::dropReservation));
+        reservation = requests.reserve("acquireLock", fields());
+        turns.forEach(lock -> lock.setNext(this));
+    }
+
+    void dropReservation() {
+        takeReservation().ifPresent(requests::forget);
+    }
+
+    private Optional<Requests.Request> takeReservation() {
+        Optional<Requests.Request> taken = Optional.ofNullable(reservation);
+        if (reservation != null) {
+            reservation = null;
+            turns.forEach(lock -> lock.setNext(null));
+        }
+        return taken;
+    }
+
+    /** Whether the caller has its result. */
+    boolean isDone() {
+        return grants.isDone();
+    }
+
+    boolean mayLiftLimit() {
+        return options.mayLiftLimit();
     }
 
     List<LockTurns> turns() {
@@ -158,7 +195,9 @@ final class AcquireCall {
     void acquire() {
         state = State.ACQUIRING;
         isChanged = false;
-        Requests.Request sent = requests.startWithoutTimeout("acquireLock", fields());
+        Requests.Request sent = takeReservation()
+                .map(reserved -> requests.startReserved(reserved, fields()))
+                .orElseGet(() -> requests.startWithoutTimeout("acquireLock", fields()));
         request = sent;
         turns.forEach(lock -> lock.onAcquiring(sent));
         var unused = sent.whenComplete((reply, failure) -> {
@@ -264,7 +303,9 @@ final class AcquireCall {
 
     private void release() {
         state = State.DONE;
-        turns.forEach(LockTurns::release);
+        // Unless the call has asked for it, a grant is kept only if it was reclaimed. That reservation is not this
+        // call's to end.
+        turns.forEach(options.keeps() ? LockTurns::release : LockTurns::leave);
     }
 
     /** Ends the call without a lock. */
@@ -277,6 +318,7 @@ final class AcquireCall {
     private void leaveTurns() {
         state = State.DONE;
         place.cancelTimer();
+        dropReservation();
         locks.turnOrder().inOneStep(() -> turns.forEach(lock -> lock.leave(this)));
     }
 

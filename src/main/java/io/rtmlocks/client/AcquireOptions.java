@@ -45,14 +45,6 @@ public final class AcquireOptions {
     /** The listeners of one call. */
     record Listeners(Consumer<QueuePlace> onWaiting, Consumer<LockWanted> onWanted, Consumer<LockEnding> onEnding) {
         private static final Listeners NONE = new Listeners(place -> {}, wanted -> {}, ending -> {});
-
-        void onOwnerEvent(Grant grant, Frame event, long delayMillis) {
-            if (event.text("type").equals("LOCK_WANTED")) {
-                onWanted.accept(LockWanted.of(grant, event));
-            } else {
-                onEnding.accept(LockEnding.of(grant, event, delayMillis));
-            }
-        }
     }
 
     private AcquireOptions(Map<String, Object> fields, @Nullable Duration timeout, Listeners listeners, Work work) {
@@ -184,8 +176,7 @@ public final class AcquireOptions {
      * Sets a listener that is warned when this client is about to lose the lock, because the maximum hold time is running out or somebody
      * is {@linkplain #takeOver taking it over}.
      *
-     * <p>The listeners of a client run one at a time, so a slow one uses up the notice of the client's other locks. Do slow work, such as
-     * saving, on another thread.
+     * <p>The listener may block, for example to save. Its calls for one grant run one at a time, and wait for no other listener.
      */
     public AcquireOptions onEnding(@Nullable Consumer<LockEnding> listener) {
         return with(new Listeners(listeners.onWaiting, listeners.onWanted, orNone(listener)));
@@ -253,16 +244,27 @@ public final class AcquireOptions {
     /**
      * The fields of the {@code acquireLock} request that renews a grant that was acquired with these options. If the grant has been lost
      * meanwhile, the service treats the renewal as a new acquire. The original options for creating the lock are therefore repeated, so
-     * that the request neither makes the lock permanent nor creates it with other settings.
+     * that the request neither makes the lock permanent nor creates it with other settings, unless they {@linkplain #mayLiftLimit lack its
+     * limit}.
      */
     Map<String, Object> renewalFields(AcquireOptions terms) {
         Map<String, Object> renewal = new LinkedHashMap<>(terms.fields);
         renewal.keySet().removeIf(name -> !TIMES.contains(name) && !name.equals("note"));
         renewal.put("mode", mode());
-        if (fields.containsKey("create")) {
+        if (fields.containsKey("create") && !mayLiftLimit()) {
             OF_NEW_LOCK.forEach(name -> renewal.computeIfAbsent(name, fields::get));
         }
         return renewal;
+    }
+
+    /** Whether {@link #keep} or {@link #minHold} is set. */
+    boolean keeps() {
+        return fields.containsKey("keepSeconds") || fields.containsKey(MIN_HOLD);
+    }
+
+    /** Whether these options would create a removed lock again for any number of holders, although it may have had a limit. */
+    boolean mayLiftLimit() {
+        return isShared() && fields.containsKey("create") && !fields.containsKey("maxHolders");
     }
 
     boolean isShared() {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * The channels whose events this client wants. All listeners of a channel share one subscription at the service. Subscriptions end with the
- * connection, so the client subscribes again after each login.
+ * connection, so the client subscribes again after each login. One that has ended for lack of a right is also tried with
+ * each new token.
  *
  * <p>Unsubscribing would cancel this client's waits in the channel, and its locks there would expire after their ttl. A channel without
  * listeners is therefore muted, which means subscribed to no events, until the client has no lock and no wait there.
@@ -29,6 +31,9 @@ final class ChannelListeners {
     private final Map<LockRef, List<Listener>> channels = new LinkedHashMap<>();
     private final Set<LockRef> muted = new HashSet<>();
 
+    /** The channels whose listeners were told that the subscription has ended. */
+    private final Set<LockRef> ended = new LinkedHashSet<>();
+
     ChannelListeners(SessionLocks locks) {
         this.locks = locks;
         this.requests = locks.requests();
@@ -37,7 +42,7 @@ final class ChannelListeners {
     /** Adds one of the application's listeners. May be called from any thread. Completes when the service has replied. */
     CompletableFuture<Subscription> subscribe(LockRef channel, Set<EventKind> kinds, Consumer<Frame> events) {
         Scheduler scheduler = locks.scheduler();
-        Listener listener = new Listener(kinds, event -> scheduler.callListener(() -> events.accept(event)));
+        Listener listener = new Listener(kinds, event -> scheduler.callListener(() -> events.accept(event.copy())));
         Subscription subscription = () -> scheduler.loop().execute(() -> remove(channel, listener));
         return scheduler.submit(() -> add(channel, listener).thenApply(reply -> subscription));
     }
@@ -49,6 +54,8 @@ final class ChannelListeners {
                 // Despite the failure, the service may have a subscription, from this request or for earlier listeners.
                 // Removing the listener also reduces or ends that subscription.
                 remove(channel, listener);
+            } else {
+                ended.remove(channel);
             }
         });
     }
@@ -58,6 +65,7 @@ final class ChannelListeners {
         if (listeners != null && listeners.remove(listener)) {
             if (listeners.isEmpty()) {
                 channels.remove(channel);
+                ended.remove(channel);
             }
             narrow(channel);
         }
@@ -88,7 +96,9 @@ final class ChannelListeners {
         boolean isNeeded = channels.containsKey(channel) || muted.contains(channel);
         Requests.Request request = requests.startWithoutRetry(isNeeded ? "subscribe" : "unsubscribe", options(channel));
         var unused = request.whenComplete((reply, failure) -> {
-            if (failure instanceof LocksException refusal && refusal.isUndecided()) {
+            if (failure == null) {
+                ended.remove(channel);
+            } else if (failure instanceof LocksException refusal && refusal.isUndecided()) {
                 locks.scheduler().loop().schedule(requests.backoffMillis(refusal), () -> narrowIfUnwanted(channel));
             }
         });
@@ -96,16 +106,33 @@ final class ChannelListeners {
 
     void renewAll() {
         muted.clear();
-        for (LockRef channel : channels.keySet()) {
-            Requests.Request request = requests.startWithoutTimeout("subscribe", options(channel));
-            var unused = request.exceptionally(failure -> {
-                Map<String, Object> ended = channel.channelFields();
-                ended.putAll(Map.of("event", "session", "type", "SUBSCRIPTION_ENDED", "reason", failure.getMessage()));
-                onEvent(new Frame(ended));
-                return new Frame(Map.of());
-            });
-            // The last listener may have left while this request was being retried. If so, end the subscription again.
-            var unusedEnd = request.thenRun(() -> narrowIfUnwanted(channel));
+        List.copyOf(channels.keySet()).forEach(this::renew);
+    }
+
+    void renewEnded() {
+        List.copyOf(ended).forEach(this::renew);
+    }
+
+    private void renew(LockRef channel) {
+        var unused = requests.startWithoutTimeout("subscribe", options(channel)).whenComplete((reply, failure) -> {
+            if (failure == null) {
+                ended.remove(channel);
+                // The last listener may have left while this request was being retried. If so, end the subscription
+                // again.
+                narrowIfUnwanted(channel);
+            } else {
+                Map<String, Object> event = channel.channelFields();
+                event.putAll(Map.of("event", "session", "type", "SUBSCRIPTION_ENDED", "reason", failure.getMessage()));
+                onEnded(new Frame(event));
+            }
+        });
+    }
+
+    /** Tells the listeners that the subscription has ended, unless they know that already. */
+    void onEnded(Frame event) {
+        LockRef channel = LockRef.of(event).ofChannel();
+        if (channels.containsKey(channel) && ended.add(channel)) {
+            onEvent(event);
         }
     }
 

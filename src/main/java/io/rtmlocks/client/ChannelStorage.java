@@ -30,14 +30,19 @@ public final class ChannelStorage {
         return values;
     }
 
+    /** Writes the values atomically, either all of them or none, whoever owns the channel's locks. */
+    public void write(Map<String, String> values) {
+        change("setChannelMetadata", itemsOf(values), Map.of());
+    }
+
     /**
-     * Writes the values atomically: either all of them or none.
+     * Writes the values atomically if this client still owns the lock.
      *
-     * @param guard the grant of a lock in this channel, or null to write unconditionally
-     * @throws LocksException with the code -12008 if this client no longer owns the lock
+     * @param guard the grant of a lock in this channel
+     * @throws LocksException with the code -12008 if this client no longer owns the lock, or -10014 if the guard is null
      */
-    public void write(Map<String, String> values, @Nullable Grant guard) {
-        change("setChannelMetadata", itemsOf(values), guard);
+    public void write(Map<String, String> values, Grant guard) {
+        change("setChannelMetadata", itemsOf(values), fieldsOf("setChannelMetadata", guard));
     }
 
     static List<Map<String, String>> itemsOf(Map<String, String> values) {
@@ -46,27 +51,39 @@ public final class ChannelStorage {
                 .toList();
     }
 
+    private static List<Map<String, String>> itemsOf(Collection<String> keys) {
+        return keys.stream().map(key -> Map.of("key", key)).toList();
+    }
+
     /**
-     * Removes the given keys, ignoring any that do not exist. The guard works as it does for {@link #write}.
+     * Removes the given keys, ignoring any that do not exist.
      *
      * @throws LocksException with the code -10014 if the collection is empty
      */
-    public void remove(Collection<String> keys, @Nullable Grant guard) {
-        change(
-                "removeChannelMetadata",
-                keys.stream().map(key -> Map.of("key", key)).toList(),
-                guard);
+    public void remove(Collection<String> keys) {
+        change("removeChannelMetadata", itemsOf(keys), Map.of());
     }
 
-    private void change(String operation, List<?> data, @Nullable Grant guard) {
+    /** Like {@link #remove(Collection)}, with a guard as in {@link #write(Map, Grant)}. */
+    public void remove(Collection<String> keys, Grant guard) {
+        change("removeChannelMetadata", itemsOf(keys), fieldsOf("removeChannelMetadata", guard));
+    }
+
+    private static Map<String, Object> fieldsOf(String operation, @Nullable Grant guard) {
+        if (guard == null) {
+            String reason =
+                    "the guard is null: pass a grant, or omit the argument to change the storage without a lock";
+            throw LocksException.invalid(operation, LocksException.MALFORMED, reason);
+        }
+        return guard.options().isShared()
+                ? Map.of("lockName", guard.lockName(), "fencingToken", guard.token(), "mode", "shared")
+                : Map.of("lockName", guard.lockName(), "fencingToken", guard.token());
+    }
+
+    private void change(String operation, List<?> data, Map<String, Object> guard) {
         Map<String, Object> fields = channel.channelFields();
         fields.put("data", data);
-        if (guard != null) {
-            fields.putAll(Map.of("lockName", guard.lockName(), "fencingToken", guard.token()));
-            if (guard.options().isShared()) {
-                fields.put("mode", "shared");
-            }
-        }
+        fields.putAll(guard);
         Waits.forReply(locks.request(operation, fields));
     }
 }

@@ -53,6 +53,22 @@ public record Frame(Map<String, Object> fields) {
         return new Frame(value instanceof Map<?, ?> object ? (Map<String, Object>) object : Map.of());
     }
 
+    /** A deep copy, so that a listener that changes its frame affects nobody else. */
+    Frame copy() {
+        return of(copyOf(fields));
+    }
+
+    private static @Nullable Object copyOf(@Nullable Object value) {
+        if (value instanceof Map<?, ?> object) {
+            Map<Object, @Nullable Object> copy = new LinkedHashMap<>();
+            object.forEach((name, member) -> copy.put(name, copyOf(member)));
+            return copy;
+        }
+        return value instanceof List<?> items
+                ? items.stream().map(Frame::copyOf).collect(Collectors.toCollection(ArrayList::new))
+                : value;
+    }
+
     /** @throws IllegalArgumentException if the text is not a JSON object */
     static Frame parse(String text) {
         if (new Parser(text).parse() instanceof Map<?, ?> object) {

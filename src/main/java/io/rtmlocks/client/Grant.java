@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +27,24 @@ public final class Grant implements AutoCloseable {
     private final Validity validity;
     private final AcquireOptions options;
 
+    /** Runs {@link AcquireOptions#onEnding}, whose notice must not be used up by other listeners. */
+    private final Executor warnings;
+
     /** The number of unanswered requests that may end the grant, such as a handover. The grant is invalid while there are any. */
     private final AtomicInteger suspensions = new AtomicInteger();
 
     /** Whether the listener was told that the grant ends soon. Confined to the event loop. */
     private boolean isEnding;
 
+    /** Whether the grant was released, even after its loss. Confined to the event loop. */
+    private boolean isReleased;
+
     Grant(SessionLocks locks, LockTurns turns, Validity validity, AcquireOptions options) {
         this.locks = locks;
         this.turns = turns;
         this.validity = validity;
         this.options = options;
+        this.warnings = locks.scheduler().newListenerQueue();
     }
 
     public String channel() {
@@ -205,13 +213,7 @@ public final class Grant implements AutoCloseable {
         Map<String, Object> fields = fields();
         fields.put("storage", ChannelStorage.itemsOf(values));
         fields.put("then", removes ? "remove" : "release");
-        return locks.scheduler().submit(() -> {
-            validity.end(Validity.Loss.RELEASED);
-            return locks.requests()
-                    .start(Requests.Purpose.FREES_LOCK, "commitLock", fields)
-                    .whenComplete((reply, failure) -> turns.onCommitEnded(this, failure == null))
-                    .thenApply(reply -> null);
-        });
+        return locks.scheduler().submit(() -> turns.commit(this, fields).thenApply(reply -> null));
     }
 
     /**
@@ -232,15 +234,25 @@ public final class Grant implements AutoCloseable {
     /**
      * Releases the lock and waits up to 5 seconds for the reply. If the client is disconnected, the lock is released once it has
      * reconnected.
+     *
+     * @throws LocksException if the service refuses the release, so that the lock stays taken. A lock that was already lost is no error
      */
     @Override
     public void close() {
-        Waits.atMost(RELEASE_TIMEOUT, releaseAsync());
+        Waits.forRefusal(RELEASE_TIMEOUT, releaseAsync());
     }
 
-    /** Releases the lock without blocking. The future completes when the service has replied. */
+    /** Releases the lock without blocking. The future completes when the service has replied, and fails as {@link #close} does. */
     public CompletableFuture<Void> releaseAsync() {
         return locks.scheduler().submit(this::release);
+    }
+
+    /**
+     * Like {@link #releaseAsync}, but a lock that was acquired with {@link AcquireOptions#keep} stays reserved for the user for the rest of
+     * that time, as it does when the client is closed.
+     */
+    public CompletableFuture<Void> leaveAsync() {
+        return locks.scheduler().submit(() -> turns.leave(this));
     }
 
     /** Like {@link #close}, but does not block. */
@@ -262,6 +274,15 @@ public final class Grant implements AutoCloseable {
         return "Grant[" + turns.lock() + ", token " + token() + ']';
     }
 
+    void onReleased() {
+        isReleased = true;
+    }
+
+    /** Whether an outage has ended this grant, but its lock is meant to stay reserved for the user. Runs on the event loop. */
+    boolean isKeptAfterOutage() {
+        return !isReleased && validity.isLostInOutage() && validity.keptMillis() > 0;
+    }
+
     Validity validity() {
         return validity;
     }
@@ -280,16 +301,20 @@ public final class Grant implements AutoCloseable {
         if (event.number("fencingToken") != token()) {
             return false;
         }
-        String type = event.text("type");
+        if (event.text("type").equals("LOCK_WANTED")) {
+            locks.scheduler().callListener(() -> options.listeners().onWanted().accept(LockWanted.of(this, event)));
+            return true;
+        }
+        boolean wasEnding = isEnding;
+        isEnding = event.text("type").equals("LOCK_ENDING");
         // LOCK_KEPT is also sent when the maximum hold time changes. Pass it on only if it cancels an earlier warning.
-        if (isEnding || !type.equals("LOCK_KEPT")) {
+        if (isEnding || wasEnding) {
             EventLoop loop = locks.scheduler().loop();
             long arrivalMillis = loop.nowMillis();
-            locks.scheduler()
-                    .callListener(
-                            () -> options.listeners().onOwnerEvent(this, event, loop.nowMillis() - arrivalMillis));
+            warnings.execute(() -> options.listeners()
+                    .onEnding()
+                    .accept(LockEnding.of(this, event, loop.nowMillis() - arrivalMillis)));
         }
-        isEnding = type.equals("LOCK_WANTED") ? isEnding : type.equals("LOCK_ENDING");
         return true;
     }
 }

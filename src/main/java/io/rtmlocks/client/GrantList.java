@@ -36,9 +36,9 @@ public record GrantList(List<Grant> grants) implements AutoCloseable {
         return CompletableFuture.allOf(grants.stream().map(Grant::release).toArray(CompletableFuture[]::new));
     }
 
-    /** Releases all the locks and waits up to a few seconds for the reply. */
+    /** Releases all the locks and waits up to a few seconds for the reply. Fails as {@link Grant#close} does. */
     @Override
     public void close() {
-        Waits.atMost(Grant.RELEASE_TIMEOUT, releaseAsync());
+        Waits.forRefusal(Grant.RELEASE_TIMEOUT, releaseAsync());
     }
 }

@@ -27,11 +27,11 @@ final class Guards {
             "removeChannelMetadata",
             OF_WRITE,
             "commitLock",
-            Set.of("storage", "fencingToken", "majorRevision", "revision"),
+            Set.of("lockName", "storage", "fencingToken", "majorRevision", "revision"),
             "revokeLock",
-            Set.of("channelType", "owner"),
+            Set.of("channelType", "owner", "fencingToken"),
             "removeLock",
-            Set.of("channelType", "onlyIfFree"));
+            Set.of("channelType", "onlyIfFree", "fencingToken"));
 
     /**
      * For each guard, the words in an unknown field name that suggest that the caller meant this guard. The list for {@code revision}

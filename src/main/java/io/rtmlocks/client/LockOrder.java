@@ -14,38 +14,35 @@ import java.util.stream.Stream;
 
 /**
  * Keeps the requests that change a lock in the order in which they were made, although some are paced, or refused and retried. Requests
- * leave without waiting for each other as long as none is delayed.
+ * leave without waiting for each other as long as none is delayed, and a wrong order could be repaired by repeating one.
  *
- * <p>A request is <i>postponed</i> from its delay until its reply. An acquire that waits may be queued for hours, so it is postponed only
- * until it has been sent.
+ * <p>A request is <i>postponed</i> until it is sent if it is delayed inside the client, and until its reply once it has been refused. An
+ * acquire that waits may be queued for hours, so it is never postponed beyond being sent.
  *
  * <pre>
  * a later request for the same lock | what happens to it
  * ----------------------------------+--------------------------------------------------------------------
- * has not been sent yet             | it is held back, and so is postponed too
+ * has not been sent yet             | it is held back by a postponed request, and so is postponed too
+ * is irreversible, or follows one   | it also waits for the earlier reply, except that of a waiting acquire
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
- * frees the lock or ends a wait     | it is sent at once; AcquireCall and Renewal undo an acquire that follows
+ * releases the lock                 | it only waits for a commit or hand-over; AcquireCall and Renewal undo
+ *                                   |   an acquire that it overtakes
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
  * is a setLock that waits for that  | it is dropped if the postponed request ends without effect
  * </pre>
  *
- * The SDK has the same rules in {@code lock-order.js}. Confined to the event loop.
+ * A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. Confined
+ * to the event loop.
  */
 final class LockOrder {
-    /**
-     * The operations that change a lock, each with those that undo its success if they take effect afterwards. A removal, a revocation
-     * or a commit must not happen twice, because somebody else may have the lock by then.
-     */
-    private static final Map<String, Set<String>> UNDONE_BY = Map.of(
-            "setLock", Set.of("setLock", "removeLock"),
-            "removeLock", Set.of(),
-            "acquireLock", Set.of("removeLock", "revokeLock"),
-            "askForLock", Set.of("askForLock"),
-            "changeWait", Set.of(),
-            "revokeLock", Set.of(),
-            "releaseLock", Set.of(),
-            "commitLock", Set.of());
+    /** These must not happen twice, because somebody else may have the lock by then. So they cannot be repeated to repair the order. */
+    private static final Set<String> IRREVERSIBLE = Set.of("removeLock", "revokeLock", "commitLock");
+
+    /** The operations whose success is undone by an earlier request of the same kind that takes effect afterwards. */
+    private static final Set<String> OVERWRITING = Set.of("setLock", "askForLock");
+
+    private static final Set<String> OTHER_CHANGES = Set.of("acquireLock", "changeWait", "releaseLock");
 
     /** The place of a request in the queues of its locks. */
     private static final class Place {
@@ -61,6 +58,7 @@ final class LockOrder {
         private boolean endedWithoutEffect;
         private boolean isPostponed;
         private boolean isHeldBack;
+        private boolean wasRefused;
 
         Place(Request request, List<LockRef> locks) {
             this.request = request;
@@ -68,13 +66,20 @@ final class LockOrder {
         }
 
         boolean waitsFor(Place earlier) {
-            return earlier.isPostponed
-                    && switch (request.purpose()) {
-                        case WORK -> true;
-                        case KEEPS_LOCK ->
-                            earlier.request.purpose() == Purpose.KEEPS_LOCK && !earlier.request.isInFlight();
-                        case FREES_LOCK -> false;
-                    };
+            if (request.operation().equals("releaseLock")) {
+                return earlier.request.needsGrantOf(request);
+            }
+            if (request.purpose() == Purpose.KEEPS_LOCK) {
+                return earlier.isPostponed
+                        && earlier.request.purpose() == Purpose.KEEPS_LOCK
+                        && !earlier.request.isInFlight();
+            }
+            boolean needsReply = isIrreversible() || earlier.isIrreversible();
+            return earlier.isPostponed || (needsReply && !earlier.request.mayBeQueued());
+        }
+
+        private boolean isIrreversible() {
+            return IRREVERSIBLE.contains(request.operation());
         }
     }
 
@@ -97,7 +102,7 @@ final class LockOrder {
     }
 
     void add(Request request) {
-        if (UNDONE_BY.containsKey(request.operation())) {
+        if (Stream.of(IRREVERSIBLE, OVERWRITING, OTHER_CHANGES).anyMatch(kind -> kind.contains(request.operation()))) {
             Place place = new Place(request, request.locks());
             places.put(request, place);
             place.locks.forEach(lock ->
@@ -110,10 +115,9 @@ final class LockOrder {
         if (place == null) {
             return;
         }
-        if (place.isPostponed) {
-            place.isPostponed = false;
-            resumeAfter(place);
-        }
+        place.isPostponed = false;
+        place.isHeldBack = false;
+        resumeAfter(place);
         for (LockRef lock : place.locks) {
             queues.computeIfPresent(lock, (key, queue) -> queue.remove(place) && queue.isEmpty() ? null : queue);
         }
@@ -135,13 +139,13 @@ final class LockOrder {
     void onSent(Request request) {
         Place place = places.get(request);
         if (place != null && place.isPostponed) {
-            place.isPostponed = !request.mayBeQueued();
+            place.isPostponed = place.wasRefused && !request.mayBeQueued();
             resumeAfter(place);
         }
     }
 
-    /** The request waits in the queue of a {@link RequestPace}. */
-    void onPaced(Request request) {
+    /** The request waits in the queue of a {@link RequestPace}, or is only reserved. */
+    void onDelayed(Request request) {
         Place place = places.get(request);
         if (place != null) {
             place.isPostponed = true;
@@ -156,6 +160,7 @@ final class LockOrder {
             return;
         }
         place.isPostponed = true;
+        place.wasRefused = true;
         if (!request.wasSent()) {
             place.overtaken.clear();
         }
@@ -171,13 +176,10 @@ final class LockOrder {
         long code = reply.number("errorCode");
         boolean isEndOfWait =
                 request.mayBeQueued() && (reply.number("waitedMs") > 0 || code == LocksException.NOT_ACQUIRED);
-        Set<String> undoing = UNDONE_BY.getOrDefault(request.operation(), Set.of());
         List<Place> undoers = place.overtaken.stream()
-                .filter(earlier -> !isEndOfWait || earlier.isPostponed)
-                .filter(earlier -> undoing.contains(earlier.request.operation()))
+                .filter(earlier -> earlier.request.operation().equals(request.operation()))
                 .toList();
-        // If one lock of a list were removed, the service would refuse to grant the list again.
-        boolean isUndone = place.locks.size() == 1 && !undoers.isEmpty();
+        boolean isUndone = OVERWRITING.contains(request.operation()) && !undoers.isEmpty();
         boolean needsRepeat = code == 0 ? isUndone : !place.overtaken.isEmpty() && !isEndOfWait;
         if (code == 0 && request.operation().equals("setLock")) {
             place.undoers = undoers;
@@ -203,9 +205,11 @@ final class LockOrder {
     /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
         List<Place> heldBack = after(place).filter(later -> later.isHeldBack).toList();
-        loop.execute(() -> heldBack.stream()
-                .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))
-                .forEach(later -> transmit.accept(later.request)));
+        if (!heldBack.isEmpty()) {
+            loop.execute(() -> heldBack.stream()
+                    .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))
+                    .forEach(later -> transmit.accept(later.request)));
+        }
     }
 
     private Stream<Place> before(Place place) {

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * HELD      | released                               | RELEASING  | releaseLock
  * HELD      | its end has passed, but no LOCK_LOST   | RELEASING  | releaseLock
  * HELD      | the client closes, no thread uses it   | RELEASING  | releaseLock
- * HELD      | handed over to a waiter, or committed  | FREE       |
+ * HELD      | committed                              | RELEASING  | commitLock; releaseLock if it fails
+ * HELD      | handed over to a waiter                | FREE       |
  * HELD      | the service took the lock              | FREE       | the grant is lost
  * RELEASING | the service has replied                | FREE       |
  * ----------+----------------------------------------+------------+-----------------------------------
@@ -47,6 +50,8 @@ final class LockTurns {
         RELEASING
     }
 
+    private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
+
     private final LockRef lock;
     private final SessionLocks locks;
     private final Requests requests;
@@ -55,6 +60,9 @@ final class LockTurns {
 
     /** The call that is acquiring the lock; null if there is none, or once the call has returned its grant. */
     private @Nullable AcquireCall current;
+
+    /** The waiting call that has {@linkplain Requests#reserve reserved} the place of its request; null if there is none. */
+    private @Nullable AcquireCall next;
 
     /** The {@linkplain TurnOrder.Place#arrival sequence number} of the call that most recently began to acquire the lock. */
     private long userArrival;
@@ -95,9 +103,22 @@ final class LockTurns {
         return lock;
     }
 
-    /** Whether a call is acquiring the lock, and the service has not granted it yet. */
+    /** Whether a call is acquiring the lock or is about to, and the service has not granted it yet. */
     boolean isReserved() {
-        return state == State.RESERVED;
+        return state == State.RESERVED || next != null;
+    }
+
+    Optional<AcquireCall> next() {
+        return Optional.ofNullable(next);
+    }
+
+    void setNext(@Nullable AcquireCall call) {
+        next = call;
+    }
+
+    /** This client's calls for the lock that have not returned yet. */
+    List<AcquireCall> calls() {
+        return Stream.concat(waiting.stream(), call().stream()).toList();
     }
 
     /** The validity, while the lock is GRANTED or HELD. */
@@ -300,10 +321,15 @@ final class LockTurns {
         if (grant == null || grant.token() > token) {
             return;
         }
-        grant.validity().end(loss);
-        if (current != null) {
+        Grant lost = grant;
+        lost.validity().end(loss);
+        if (loss.cause().equals("REMOVED")) {
+            locks.refuseAsRemoved(
+                    calls().stream().filter(AcquireCall::mayLiftLimit).toList());
+        }
+        if (current != null && has(lost)) {
             current.handOut();
-        } else {
+        } else if (has(lost)) {
             free();
         }
     }
@@ -324,6 +350,7 @@ final class LockTurns {
 
     /** Releases the lock if the given grant is still the current one. Completes when the service has replied. */
     CompletableFuture<Void> release(Grant released) {
+        released.onReleased();
         return has(released) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
     }
 
@@ -346,28 +373,51 @@ final class LockTurns {
         } else if (state == State.GRANTED && current != null) {
             current.abort(LocksException.closed());
         } else if (grant != null) {
-            Map<String, Object> fields = grant.fields();
-            if (!grant.keptFor().isZero()) {
-                fields.put("keep", true);
-            }
-            var unused = release(grant, fields);
+            var unused = leave(grant);
         }
         return endOfWork;
     }
 
+    /** Like {@link #release()}, but a lock that is kept for the user stays reserved. */
+    void leave() {
+        if (grant != null) {
+            var unused = leave(grant);
+        }
+    }
+
+    /** Like {@link #release(Grant)}, but a lock that is kept for the user stays reserved. */
+    CompletableFuture<Void> leave(Grant left) {
+        Map<String, Object> fields = left.fields();
+        if (!left.keptFor().isZero()) {
+            fields.put("keep", true);
+        }
+        return has(left) ? release(left, fields) : CompletableFuture.completedFuture(null);
+    }
+
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
-        released.validity().end(Validity.Loss.RELEASED);
+        return giveUp(released, () -> sendRelease(fields));
+    }
+
+    /** Ends the grant. The next call gets its turn when the request that frees the lock has been answered. */
+    private CompletableFuture<Void> giveUp(Grant ended, Supplier<CompletableFuture<Void>> request) {
+        ended.validity().end(Validity.Loss.RELEASED);
         grant = null;
         state = State.RELEASING;
-        CompletableFuture<Void> freed = sendRelease(fields).thenRun(this::free);
+        CompletableFuture<Void> freed = request.get().whenComplete((nothing, failure) -> free());
         endOfWork.complete(null);
         return freed;
     }
 
-    /** Sends {@code releaseLock}. Completes normally even if the service refuses the request. */
-    CompletableFuture<?> sendRelease(Map<String, Object> fields) {
+    /** Sends {@code releaseLock}. Fails only if the service refuses it, and the lock may therefore stay taken. */
+    CompletableFuture<Void> sendRelease(Map<String, Object> fields) {
         return requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "releaseLock", withAcquireId(fields))
-                .handle((reply, failure) -> true);
+                .handle((reply, failure) -> {
+                    if (failure instanceof LocksException refusal && refusal.isRefusedRelease()) {
+                        LOG.log(System.Logger.Level.WARNING, "could not release {0}: {1}", lock, refusal.getMessage());
+                        throw refusal;
+                    }
+                    return null;
+                });
     }
 
     private Map<String, Object> withAcquireId(Map<String, Object> fields) {
@@ -402,20 +452,26 @@ final class LockTurns {
         });
     }
 
-    /** Frees the lock locally after a successful commit. After a failed one, sends a release, since the client may still own it. */
-    void onCommitEnded(Grant committed, boolean isDone) {
-        if (isDone && has(committed)) {
-            free();
-        } else {
-            var unused = release(committed);
+    /** Commits a grant, which ends whatever the outcome. A failed commit is followed by a release, since the client may still own it. */
+    CompletableFuture<Frame> commit(Grant committed, Map<String, Object> fields) {
+        committed.validity().end(Validity.Loss.RELEASED);
+        CompletableFuture<Frame> commit = locks.start(Requests.Purpose.FREES_LOCK, "commitLock", fields);
+        if (has(committed)) {
+            var unused = giveUp(
+                    committed,
+                    () -> commit.<Void>thenApply(reply -> null)
+                            .exceptionallyCompose(failure -> sendRelease(committed.fields())));
         }
+        return commit;
     }
 
     // Renewal
 
     /** Asks the service to renew the grant with these options. Completes with true if they have taken effect. */
     CompletableFuture<Boolean> renew(Grant renewed, AcquireOptions terms) {
-        if (!has(renewed) || !isHeld()) {
+        // Work that outlasts the close of the client can still change how long its lock is kept afterwards.
+        boolean isFinishing = locks.isClosed() && isInUse();
+        if (!has(renewed) || !(isHeld() || isFinishing)) {
             return CompletableFuture.completedFuture(false);
         }
         pendingChanges++;

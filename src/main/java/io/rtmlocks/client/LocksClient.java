@@ -31,14 +31,15 @@ import org.jspecify.annotations.Nullable;
  * {@code RtmLock} is.
  *
  * <p>Listeners, token suppliers and dependent stages run with the class loader of the thread that created the client. They may block
- * without delaying {@link Grant#onLost}. All other listeners of a client run one at a time, in the order of their events, so one that
- * blocks delays the rest. With Vert.x, convert a future with {@code Future.fromCompletionStage}.
+ * without delaying {@link Grant#onLost} or {@link AcquireOptions#onEnding}. All other listeners of a client run one at a time, in the order
+ * of their events, so one that blocks delays the rest. With Vert.x, convert a future with {@code Future.fromCompletionStage}.
  *
  * <h2>Invalid arguments</h2>
  *
  * <p>The client checks names, times and texts before a call has any effect, and throws a {@link LocksException} with the error code that
  * the service would use. A time that must be at least a second throws an {@link IllegalArgumentException} if it is shorter, and a null
- * name or storage item throws a {@link NullPointerException}. Only the service checks the keys and the size of a storage.
+ * name or storage item throws a {@link NullPointerException}. A request above the node's {@code http.frameBytesMax} fails with -10014 and
+ * is not sent. Only the service checks the keys and the size of a storage.
  *
  * <h2>Network failures</h2>
  *
@@ -62,9 +63,9 @@ import org.jspecify.annotations.Nullable;
  * logs a warning if that goes on for 10 seconds. Releases and renewals do not wait in that queue. If your program needs more, raise
  * {@code limits.acquirePerSecond} on the nodes, or use several clients.
  *
- * <p>Requests that change the same lock keep their order, even if you do not wait for their futures. While one is queued or retried, later
- * ones wait for it, apart from releases and renewals. A request that was already on its way is repeated afterwards, except a renewal, or a
- * revocation or commit that has succeeded.
+ * <p>Calls that change the same lock take effect in their order, even if you do not wait for their futures. While one is queued or retried,
+ * later ones wait for it. Renewals do not, and a release waits only for a commit or a hand-over. Removing a lock fails this client's earlier
+ * calls that are waiting for it.
  */
 public final class LocksClient implements AutoCloseable {
     /** The operations that {@link #request} refuses, because the client has methods for them or sends them automatically. */
@@ -165,7 +166,7 @@ public final class LocksClient implements AutoCloseable {
     /**
      * Waits for a lock without blocking, calls {@code work} with its grant, and releases the lock when the stage that {@code work} returns
      * has completed, or when {@code work} throws. The future then completes with the outcome of the work. Like {@link Grant#close}, it
-     * waits up to 5 seconds for the reply to the release.
+     * waits up to 5 seconds for the reply to the release, and fails if that is refused.
      *
      * <p>If you cancel the future or let it time out, the wait ends and the work is not started. Work that has already started keeps the
      * lock until it completes. Losing the lock neither stops the work nor fails the future; see {@link Grant#onLost}.
@@ -289,6 +290,9 @@ public final class LocksClient implements AutoCloseable {
     /**
      * Subscribes to the given kinds of events in a channel. The listener receives them one at a time, and gets a fresh snapshot after a
      * reconnect. A channel counts towards the session's limit on subscriptions until its subscriptions and its grants are closed.
+     *
+     * <p>If a new login token lacks the right, the listener receives {@code SUBSCRIPTION_ENDED}. The subscription returns, with a snapshot,
+     * as soon as a later token has the right again.
      *
      * @param kinds null means the lock events. With an empty set, the listener hears only of the end of the subscription
      * @throws LocksException if the service refuses the subscription or does not reply

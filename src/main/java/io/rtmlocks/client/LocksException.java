@@ -48,6 +48,11 @@ public final class LocksException extends RuntimeException {
         return new LocksException("login", FAILED, "the client is closed", "CLOSED");
     }
 
+    /** The failure of an acquire call whose lock is removed, as the service reports it to its waiters. */
+    static LocksException removed() {
+        return new LocksException("acquireLock", NO_SUCH_LOCK, "the lock was removed", "REMOVED", false);
+    }
+
     /** The refusal of an argument, before the call has had any effect. */
     static LocksException invalid(String operation, int code, String reason) {
         return new LocksException(operation, code, reason, "", false);
@@ -118,6 +123,11 @@ public final class LocksException extends RuntimeException {
     /** Whether the request referred to a pending acquire that is not in the service's queue. */
     boolean isWithoutWait() {
         return code == NO_SUCH_LOCK || detail.equals("NOT_WAITING");
+    }
+
+    /** Whether the service has refused a release for good, although this client may still own the lock. */
+    boolean isRefusedRelease() {
+        return operation.equals("releaseLock") && !isRetryable && code != NOT_OWNER && code != NO_SUCH_LOCK;
     }
 
     /** Whether the request surely changed nothing. */

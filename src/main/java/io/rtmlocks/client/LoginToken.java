@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The login token of a client: either a fixed token, or the latest one from the application's supplier. A supplier may throw, block, or
- * return something that the service refuses, such as an error page. The client then calls the supplier again with backoff. Confined to the
- * event loop.
+ * return something that the service refuses, such as an error page. The client then calls the supplier again with backoff. White space
+ * around a token, such as the line break at the end of a file, is removed. Confined to the event loop.
  */
 final class LoginToken {
     /** What the client does after the service has refused a token. */
@@ -43,7 +43,7 @@ final class LoginToken {
 
     LoginToken(Scheduler scheduler, @Nullable String first, @Nullable Supplier<String> supplier) {
         this.scheduler = scheduler;
-        this.current = first;
+        this.current = first == null ? null : first.strip();
         this.supplier = supplier;
         this.isOutdated = first == null;
     }
@@ -64,7 +64,8 @@ final class LoginToken {
     private CompletableFuture<Optional<String>> call(Supplier<String> source) {
         long now = scheduler.loop().nowMillis();
         if (supplierCall == null || supplierCall.isDone() || now - supplierCallMillis > SUPPLIER_MILLIS_MAX) {
-            supplierCall = scheduler.callSupplier(() -> Optional.ofNullable(source.get()));
+            supplierCall = scheduler.callSupplier(
+                    () -> Optional.ofNullable(source.get()).map(String::strip));
             supplierCallMillis = now;
         }
         return supplierCall;
@@ -88,12 +89,14 @@ final class LoginToken {
     /**
      * Gets a new token from the supplier and sends it with {@code renewToken}. Retries until a token is accepted, or the client logs in
      * again.
+     *
+     * @param onRenewed runs when the service has accepted the token
      */
-    void renew(Requests requests) {
-        renew(requests, ++generation, 1);
+    void renew(Requests requests, Runnable onRenewed) {
+        renew(requests, onRenewed, ++generation, 1);
     }
 
-    private void renew(Requests requests, int renewal, int attempt) {
+    private void renew(Requests requests, Runnable onRenewed, int renewal, int attempt) {
         if (supplier == null || renewal != generation) {
             return;
         }
@@ -102,7 +105,9 @@ final class LoginToken {
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {
                         long pauseMillis = Connection.backoffMillis(attempt, scheduler);
-                        scheduler.loop().schedule(pauseMillis, () -> renew(requests, renewal, attempt + 1));
+                        scheduler.loop().schedule(pauseMillis, () -> renew(requests, onRenewed, renewal, attempt + 1));
+                    } else {
+                        onRenewed.run();
                     }
                 });
     }

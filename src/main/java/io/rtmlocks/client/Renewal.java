@@ -52,7 +52,11 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
             // The lock was lost, and this request acquired it again. Release it, because the application has only the
             // old token.
             turns.lose(grant.token(), Validity.Loss.UNCERTAIN);
-            return turns.sendRelease(turns.lock().grantFields(token)).thenApply(released -> false);
+            Map<String, Object> fields = turns.lock().grantFields(token);
+            if (grant.isKeptAfterOutage()) {
+                fields.put("keep", true);
+            }
+            return turns.sendRelease(fields).handle((nothing, failure) -> false);
         }
         Validity validity = grant.validity();
         validity.confirm(request.sentMillis());

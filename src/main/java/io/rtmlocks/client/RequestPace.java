@@ -3,6 +3,7 @@ package io.rtmlocks.client;
 
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Paces requests to match the service's rate limit. It is inactive until the service refuses a request because of that limit. From then on,
@@ -44,8 +45,11 @@ final class RequestPace {
     private long urgentPacedUntilMillis = Long.MIN_VALUE;
     private boolean wasUrgent;
     private boolean isActive;
+
+    /** Cancels the timer that ends the pacing; null unless the queues have run empty. */
+    private @Nullable Runnable cancelRest;
+
     private double pauseMillis = FIRST_PAUSE_MILLIS;
-    private long latestSendMillis;
     private long latestRefusalMillis;
     private long warnMillis;
 
@@ -69,8 +73,17 @@ final class RequestPace {
                 };
         if (waits) {
             enqueue(request);
+            endRest(0);
         }
         return waits;
+    }
+
+    private void endRest(long delayMillis) {
+        if (cancelRest != null) {
+            cancelRest.run();
+            cancelRest = null;
+            loop.schedule(delayMillis, this::sendNext);
+        }
     }
 
     private void enqueue(Requests.Request request) {
@@ -91,6 +104,7 @@ final class RequestPace {
     /** Queues a request that exceeded the rate limit for a retry, and slows down. */
     void onRefused(Requests.Request request) {
         enqueue(request);
+        endRest((long) pauseMillis);
         long now = loop.nowMillis();
         if (request.purpose() != Requests.Purpose.WORK) {
             urgentPacedUntilMillis = now + REST_MILLIS;
@@ -119,13 +133,13 @@ final class RequestPace {
         }
         long now = loop.nowMillis();
         if (isSent) {
-            latestSendMillis = now;
             warnIfLong(now);
             loop.schedule((long) pauseMillis, this::sendNext);
-        } else if (now - latestSendMillis < REST_MILLIS) {
-            loop.schedule(REST_MILLIS, this::sendNext);
         } else {
-            isActive = false;
+            cancelRest = loop.schedule(REST_MILLIS, () -> {
+                cancelRest = null;
+                isActive = false;
+            });
         }
     }
 

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * SENT    | a temporary refusal, such as a rate limit  | PENDING after a delay, if retried
  * SENT    | a reply that came out of turn (LockOrder)  | PENDING with a new id
  * SENT    | any other reply                            | done
+ * PENDING | the node cannot take it (NodeAbilities)    | failed
  * any     | its timeout passes                         | failed
  * any     | new session, and a resend would be unsafe  | failed
  * --------+--------------------------------------------+-----------------------------------
@@ -47,7 +48,7 @@ final class Requests {
         private long id;
         private final String operation;
         private final Map<String, Object> frame;
-        private String text;
+        private String text = "";
         private final Purpose purpose;
         private boolean isRetried = true;
         private boolean isInFlight;
@@ -62,12 +63,16 @@ final class Requests {
 
         private Request(long id, Purpose purpose, String operation, Map<String, ?> fields) {
             this.purpose = purpose;
-            this.id = id;
             this.operation = operation;
             this.frame = new LinkedHashMap<>(fields);
-            frame.put("id", id);
             frame.put("op", operation);
-            this.text = Frame.write(frame);
+            setId(id);
+        }
+
+        private void setId(long newId) {
+            id = newId;
+            frame.put("id", id);
+            text = Frame.write(frame);
         }
 
         long id() {
@@ -86,6 +91,18 @@ final class Requests {
         /** Whether this is an acquire that the service may put into a lock's queue. */
         boolean mayBeQueued() {
             return operation.equals("acquireLock") && Boolean.TRUE.equals(frame.get("retry"));
+        }
+
+        /** Whether this is a commit or a hand-over, which would fail after the given release. */
+        boolean needsGrantOf(Request release) {
+            Object token = frame.get("fencingToken");
+            boolean isSameGrant =
+                    token == null || token.toString().equals(String.valueOf(release.frame.get("fencingToken")));
+            return isSameGrant && isCommitOrHandOver();
+        }
+
+        private boolean isCommitOrHandOver() {
+            return operation.equals("commitLock") || (operation.equals("releaseLock") && frame.containsKey("to"));
         }
 
         Purpose purpose() {
@@ -166,6 +183,7 @@ final class Requests {
     private final Consumer<LocksException> retryListener;
     private final Set<Request> pending = new LinkedHashSet<>();
     private final Map<Long, Request> byId = new HashMap<>();
+    private NodeAbilities node = NodeAbilities.of(new Frame(Map.of()));
     private long lastId;
     private long sendCount;
     private long roundTripMillis;
@@ -233,12 +251,33 @@ final class Requests {
 
     Request startWithoutTimeout(Purpose purpose, String operation, Map<String, ?> fields) {
         Request request = new Request(nextId(), purpose, operation, fields);
+        order.add(request);
+        return submit(request);
+    }
+
+    /** Gives a request its place among those for its locks, without sending it. Follow with {@link #startReserved} or {@link #forget}. */
+    Request reserve(String operation, Map<String, ?> fields) {
+        Request request = new Request(nextId(), Purpose.WORK, operation, fields);
+        order.add(request);
+        order.onDelayed(request);
+        return request;
+    }
+
+    /** @param fields replace those of the reservation */
+    Request startReserved(Request request, Map<String, ?> fields) {
+        request.frame.putAll(fields);
+        // The service tells the order of a session's acquires by their ids.
+        request.setId(nextId());
+        return submit(request);
+    }
+
+    private Request submit(Request request) {
         if (endReason == null) {
             pending.add(request);
             byId.put(request.id, request);
-            order.add(request);
             transmit(request);
         } else {
+            forget(request);
             request.completeExceptionally(endReason);
         }
         return request;
@@ -247,7 +286,7 @@ final class Requests {
     private void transmit(Request request) {
         RequestPace pace = paceOf(request);
         if (pace != null && pace.holdsBack(request)) {
-            order.onPaced(request);
+            order.onDelayed(request);
         } else {
             send(request);
         }
@@ -274,7 +313,16 @@ final class Requests {
             forget(request);
             return false;
         }
-        if (!isDue || !connection.send(request.text)) {
+        if (!isDue || !connection.isLoggedIn()) {
+            return false;
+        }
+        LocksException refusal = node.refusalOf(request.operation, request.frame, request.text);
+        if (refusal != null) {
+            request.undecided = refusal;
+            fail(request, String.valueOf(refusal.getMessage()));
+            return false;
+        }
+        if (!connection.send(request.text)) {
             return false;
         }
         request.isInFlight = true;
@@ -318,18 +366,14 @@ final class Requests {
     /** Repeats a request that has overtaken an earlier one for its lock. It needs a new id, because the service has cached this reply. */
     private void repeatInTurn(Request request, Frame reply) {
         boolean hasSucceeded = reply.number("errorCode") == 0;
-        boolean isGrant = hasSucceeded && request.operation.equals("acquireLock");
-        // An acquire that was granted still counts as sent, so that a caller who gives up releases the lock.
-        request.sends = isGrant ? 1 : 0;
+        request.sends = 0;
         request.isInFlight = false;
         byId.remove(request.id);
-        request.id = nextId();
+        request.setId(nextId());
         byId.put(request.id, request);
-        request.frame.put("id", request.id);
-        request.text = Frame.write(request.frame);
         order.postpone(request);
         transmit(request);
-        if (hasSucceeded && !isGrant) {
+        if (hasSucceeded) {
             request.complete(reply);
         }
     }
@@ -399,6 +443,18 @@ final class Requests {
                 : request.undecided;
     }
 
+    /** Completes when the commits and hand-overs that are pending now have ended, whatever their outcome. */
+    CompletableFuture<?> afterCommits() {
+        return CompletableFuture.allOf(
+                        pending.stream().filter(Request::isCommitOrHandOver).toArray(CompletableFuture[]::new))
+                .handle((nothing, failure) -> true);
+    }
+
+    /** Must come before anything is sent on the new connection. */
+    void onLogin(Frame reply) {
+        node = NodeAbilities.of(reply);
+    }
+
     void onConnected() {
         outage = null;
         all().stream().filter(request -> !request.isRetried).forEach(this::forget);
@@ -417,7 +473,7 @@ final class Requests {
 
     /**
      * Fails the longest sent request, after the service has closed the connection because a frame was too large. Resending that request
-     * would close the next connection too.
+     * would close the next connection too. This happens with a node that does not state its limit.
      */
     void failLongest(String reason) {
         all().stream()

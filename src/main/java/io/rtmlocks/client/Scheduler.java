@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -24,7 +25,7 @@ final class Scheduler {
 
     private final EventLoop loop;
     private final RandomGenerator random;
-    private CompletableFuture<Void> lastListenerCall = CompletableFuture.completedFuture(null);
+    private final Executor listeners = new ListenerQueue();
 
     Scheduler(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
@@ -90,9 +91,14 @@ final class Scheduler {
                 .whenCompleteAsync((value, failure) -> {}, loop::execute);
     }
 
-    /** Calls one of the application's listeners, after all earlier listener calls have returned. */
-    synchronized void callListener(Runnable listener) {
-        lastListenerCall = logged(lastListenerCall.thenRunAsync(listener, loop.users()));
+    /** Calls one of the application's listeners, after all earlier calls of this method have returned. */
+    void callListener(Runnable listener) {
+        listeners.execute(listener);
+    }
+
+    /** Returns a queue for listeners that run one at a time, but do not wait for those of any other queue. */
+    Executor newListenerQueue() {
+        return new ListenerQueue();
     }
 
     /** Calls one of the application's listeners without waiting for earlier listener calls, which may be blocked. */
@@ -105,5 +111,14 @@ final class Scheduler {
             LOG.log(System.Logger.Level.ERROR, "a listener failed", failure);
             return null;
         });
+    }
+
+    private final class ListenerQueue implements Executor {
+        private CompletableFuture<Void> lastCall = CompletableFuture.completedFuture(null);
+
+        @Override
+        public synchronized void execute(Runnable listener) {
+            lastCall = logged(lastCall.thenRunAsync(listener, loop.users()));
+        }
     }
 }

@@ -20,9 +20,13 @@ final class ScopedCall {
                     CompletableFuture<T> outcome = result.isDone()
                             ? result
                             : CompletableFuture.completedFuture(grant).thenCompose(work);
-                    return whenDone(outcome)
-                            .thenCompose(done -> whenDone(grant.closeAsync()))
-                            .thenCompose(done -> outcome);
+                    return whenDone(outcome).thenCompose(done -> {
+                        CompletableFuture<Void> released = grant.closeAsync();
+                        // A failure of the work takes precedence over a refused release.
+                        return whenDone(released)
+                                .thenCompose(any -> outcome)
+                                .thenCompose(value -> released.thenApply(nothing -> value));
+                    });
                 })
                 .whenComplete((value, failure) -> Scheduler.complete(result, value, failure));
         return result;

@@ -89,9 +89,40 @@ final class SessionLocks {
     CompletableFuture<Frame> request(String operation, Map<String, ?> given) {
         return Scheduler.checked(() -> {
             Map<String, Object> fields = RawRequest.fieldsOf(operation, given);
-            return scheduler.submit(
-                    () -> operation.equals("commitLock") ? commit(fields) : requests.start(operation, fields));
+            return scheduler.submit(() ->
+                    operation.equals("commitLock") ? commit(fields) : start(Requests.Purpose.WORK, operation, fields));
         });
+    }
+
+    /**
+     * Sends a request of the application. If it removes a lock, the acquire calls that were made earlier fail like the service's waiters.
+     * One that still waits inside this client, or is being retried, would otherwise create the lock again.
+     */
+    CompletableFuture<Frame> start(Requests.Purpose purpose, String operation, Map<String, Object> fields) {
+        boolean refusesWaiters = operation.equals("removeLock")
+                ? !Boolean.TRUE.equals(fields.get("onlyIfFree"))
+                : operation.equals("commitLock") && "remove".equals(fields.get("then"));
+        if (!refusesWaiters) {
+            return requests.start(purpose, operation, fields);
+        }
+        List<AcquireCall> earlier = LockRef.allOf(fields).stream()
+                .flatMap(lock -> Stream.ofNullable(locks.get(lock)))
+                .flatMap(lock -> lock.calls().stream())
+                .toList();
+        Requests.Request removal = requests.start(purpose, operation, fields);
+        CompletableFuture<Frame> result = new CompletableFuture<>();
+        var unused = removal.whenComplete((reply, failure) -> {
+            if (failure == null) {
+                refuseAsRemoved(earlier);
+            }
+            Scheduler.complete(result, reply, failure);
+        });
+        return result;
+    }
+
+    void refuseAsRemoved(List<AcquireCall> calls) {
+        turnOrder.inOneStep(() ->
+                calls.stream().filter(call -> !call.isDone()).forEach(call -> call.abort(LocksException.removed())));
     }
 
     /**
@@ -110,7 +141,7 @@ final class SessionLocks {
         named.forEach(lock -> turnsOf(lock).onCommitting(ended));
         boolean isOwner =
                 named.stream().anyMatch(lock -> turnsOf(lock).validity().isPresent());
-        return requests.start(isOwner ? Requests.Purpose.FREES_LOCK : Requests.Purpose.WORK, "commitLock", fields)
+        return start(isOwner ? Requests.Purpose.FREES_LOCK : Requests.Purpose.WORK, "commitLock", fields)
                 .whenComplete((reply, failure) -> Scheduler.complete(ended, reply, failure));
     }
 

@@ -111,6 +111,7 @@ final class SessionProtocol {
         token.onAccepted();
         resumeToken = reply.text("resumeToken");
         loginAttempts = 0;
+        requests.onLogin(reply);
         locks.onLogin(reply, sentMillis);
         listeners.renewAll();
         requests.onConnected();
@@ -168,11 +169,11 @@ final class SessionProtocol {
     private void onSessionEvent(Frame event) {
         switch (event.text("type")) {
             case "NODES" -> connection.setNamedUrls(nodeUrls(event));
-            case "SUBSCRIPTION_ENDED" -> listeners.onEvent(event);
-            case "TOKEN_WILL_EXPIRE" -> token.renew(requests);
+            case "SUBSCRIPTION_ENDED" -> listeners.onEnded(event);
+            case "TOKEN_WILL_EXPIRE" -> token.renew(requests, listeners::renewEnded);
             default -> locks.find(event).ifPresent(lock -> lock.onEvent(event));
         }
-        scheduler.callListener(() -> settings.sessionListener().accept(event));
+        scheduler.callListener(() -> settings.sessionListener().accept(event.copy()));
     }
 
     /** Leaves out the URLs that Java refuses, such as one with an underscore in its host name. */
@@ -190,15 +191,17 @@ final class SessionProtocol {
 
     // End
 
-    /** Logs out when no other thread uses a lock. Completes when the service has replied, or has been silent for some seconds. */
+    /** Logs out when no other thread uses a lock and no commit is pending. Completes with the reply, or after some seconds without one. */
     CompletableFuture<Void> close() {
         Thread closer = Thread.currentThread();
         return scheduler.submit(() -> {
             if (!locks.isClosed()) {
                 scheduler.loop().endIdleUserThreads();
                 CompletableFuture<Void> endOfWork = locks.close(closer);
-                var unused =
-                        endOfWork.thenCompose(nothing -> logOut()).whenComplete((reply, failure) -> end(reply != null));
+                var unused = endOfWork
+                        .thenCompose(nothing -> requests.afterCommits())
+                        .thenCompose(nothing -> logOut())
+                        .whenComplete((reply, failure) -> end(reply != null));
                 if (!endOfWork.isDone() && !locks.hasRunningWorker()) {
                     finishInBackground();
                 }

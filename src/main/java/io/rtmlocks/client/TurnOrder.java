@@ -74,11 +74,16 @@ final class TurnOrder {
      * @return whether the call gets its turn as soon as the service has answered the pending requests for its locks
      */
     boolean admitIfNext(AcquireCall call) {
-        boolean isNext = usersOf(call).findAny().isEmpty() && isFirst(call);
+        boolean isNext = isNext(call);
         if (isNext) {
             call.turns().forEach(lock -> lock.moveToFront(call));
         }
         return isNext;
+    }
+
+    /** Whether the call waits at most for the answers to pending requests, such as a release, and not for another call. */
+    static boolean isNext(AcquireCall call) {
+        return usersOf(call).findAny().isEmpty() && isFirst(call);
     }
 
     void onChange(Collection<LockTurns> locks) {
@@ -108,6 +113,7 @@ final class TurnOrder {
     }
 
     private void advance(LockTurns lock) {
+        lock.next().filter(call -> !isNext(call)).ifPresent(AcquireCall::dropReservation);
         AcquireCall first = firstOf(lock).orElse(null);
         if (first == null) {
             if (lock.isFree() && lock.waiting().isEmpty()) {
@@ -123,6 +129,7 @@ final class TurnOrder {
     private void begin(AcquireCall call) {
         call.place().cancelTimer();
         for (LockTurns lock : call.turns()) {
+            lock.next().filter(other -> !other.equals(call)).ifPresent(AcquireCall::dropReservation);
             lock.reserveFor(call);
             // Lists that wait for this lock may now be overtaken, so check the queues of their other locks again.
             lock.waiting().stream()

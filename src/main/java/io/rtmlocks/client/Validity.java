@@ -3,6 +3,7 @@ package io.rtmlocks.client;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +172,11 @@ final class Validity {
     /** Ends the validity. Has no effect if it has already ended. */
     void end(Loss loss) {
         end.complete(loss);
+    }
+
+    boolean isLostInOutage() {
+        return Set.of("OFFLINE", "UNCERTAIN", "SESSION_LOST")
+                .contains(end.getNow(Loss.RELEASED).cause());
     }
 
     Optional<Revocation> revocation() {

@@ -63,6 +63,14 @@ final class Waits {
         new Blocker(end, limit.toNanos()).awaitUninterruptibly();
     }
 
+    /** Like {@link #atMost}, but throws if the future has failed by then. */
+    static void forRefusal(Duration limit, CompletableFuture<?> end) {
+        atMost(limit, end);
+        if (end.isCompletedExceptionally()) {
+            var unused = uninterruptibly(end);
+        }
+    }
+
     /** Recreates the failure on the calling thread, whose stack trace is more useful than that of the event loop. */
     private static RuntimeException failure(Exception wrapper) {
         Throwable cause = wrapper.getCause();

@@ -3,6 +3,9 @@ package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -88,5 +91,46 @@ class ChannelListenersTest {
         node.loop.advance(RETRIES_MILLIS);
 
         node.expectNothing();
+    }
+
+    @Test
+    void subscription_returnsWithItsRight() {
+        ScriptedNode other = new ScriptedNode();
+        LocksClient member = other.open(other.settings().tokenSupplier(() -> "token"));
+        other.welcome(false);
+        List<String> heard = new ArrayList<>();
+        SeededClients.subscribe(member, "c", event -> heard.add(event.text("type")));
+        other.reply(other.expect("subscribe"), Map.of());
+        other.say(ScriptedNode.LOCK.copy().put("event", "session").put("type", "SUBSCRIPTION_ENDED"));
+
+        renewToken(other);
+        other.refuse(other.expect("subscribe"), -14010);
+        renewToken(other);
+        other.reply(other.expect("subscribe"), Map.of());
+        renewToken(other);
+
+        other.expectNothing();
+        assertThat(heard).containsExactly("SUBSCRIPTION_ENDED");
+    }
+
+    private static void renewToken(ScriptedNode node) {
+        node.say(JsonObject.of("event", "session", "type", "TOKEN_WILL_EXPIRE"));
+        node.reply(node.expect("renewToken"), Map.of());
+    }
+
+    @Test
+    void listenerThatChangesItsEvent_affectsNoOther() {
+        List<Integer> sizes = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            SeededClients.subscribe(client, "c", event -> {
+                sizes.add(event.objects("locks").size());
+                ((List<?>) event.fields().get("locks")).clear();
+            });
+            node.reply(node.expect("subscribe"), Map.of());
+        }
+
+        node.say(ScriptedNode.LOCK.copy().put("event", "lock").put("locks", List.of(Map.of("lockName", "l"))));
+
+        assertThat(sizes).containsExactly(1, 1);
     }
 }

@@ -350,6 +350,29 @@ class ConnectionTest {
         assertThat(node.welcome(false).getString("token")).isEqualTo("t");
     }
 
+    @Test
+    void lineBreakAfterAToken_isRemoved() {
+        node.open(settings().token("first\n").tokenSupplier(() -> "second\r\n"));
+        assertThat(node.welcome(false).getString("token")).isEqualTo("first");
+        node.say(new JsonObject(Map.of("event", "session", "type", "TOKEN_WILL_EXPIRE")));
+        assertThat(node.expect("renewToken").getString("token")).isEqualTo("second");
+    }
+
+    @Test
+    void callsFromAStateListener_doNotShortenTheBackoff() {
+        List<LocksClient> clients = new ArrayList<>();
+        clients.add(node.open(node.settings()
+                .onLinkChange((state, reason) ->
+                        clients.forEach(client -> client.request("getLock", Map.of("channel", "c"))))));
+
+        for (int millis = 0; millis < 10_000; millis += 10) {
+            node.last().close("refused");
+            node.loop.advance(10);
+        }
+
+        assertThat(node.connectionCount() + node.spares.size()).isBetween(3, 6);
+    }
+
     /** The former token stays in force until the service accepts another one. */
     @Test
     void renewal_isRepeatedUntilTheServiceAcceptsAToken() {

@@ -2,6 +2,7 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -37,19 +38,33 @@ class LockOrderTest {
     }
 
     @Test
-    void acquire_thatOvertookARemoval_isRepeated_andItsReleaseNamesTheNewId() {
+    void acquire_waitsForTheAnswerToARemoval() {
         client.request("removeLock", LOCK);
         CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.CREATE);
         node.refuse(node.expect("removeLock"), -10021);
-        node.grant(node.expect("acquireLock"), 7, 30);
         node.loop.advance(1_000);
-        node.lockLost("REMOVED", 7);
-        node.reply(node.expect("removeLock"), Map.of());
+        JsonObject removal = node.expect("removeLock");
+        node.expectNothing();
+
+        node.reply(removal, Map.of());
+
+        node.grant(node.expect("acquireLock"), 8, 30);
+        assertThat(grant.join().token()).isEqualTo(8);
+    }
+
+    @Test
+    void acquire_thatOvertookASetLock_andFailed_isRepeated_andItsReleaseNamesTheNewId() {
+        client.request("setLock", LOCK);
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.refuse(node.expect("setLock"), -10021);
+        node.refuse(node.expect("acquireLock"), -14008);
+        node.loop.advance(1_000);
+        node.reply(node.expect("setLock"), Map.of());
         JsonObject repeat = node.expect("acquireLock");
         node.grant(repeat, 8, 30);
 
-        assertThat(grant.join().token()).isEqualTo(8);
         grant.join().releaseAsync();
+
         assertThat(node.expect("releaseLock").getLong("acquireId")).isEqualTo(repeat.getLong("id"));
     }
 
@@ -77,27 +92,150 @@ class LockOrderTest {
         node.expect("releaseLock");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"removeLock", "revokeLock"})
+    void irreversibleRequest_waitsForTheAnswerToAnAcquire(String operation) {
+        client.tryAcquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request(operation, LOCK);
+        JsonObject acquire = node.expect("acquireLock");
+        node.expectNothing();
+
+        node.refuse(acquire, -10021);
+        node.loop.advance(1_000);
+        node.grant(node.expect("acquireLock"), 7, 30);
+
+        node.expect(operation);
+    }
+
     @Test
-    void removal_thatOvertookAnAcquire_andSucceeded_isNotRepeated() {
-        client.tryAcquireAsync("c", "l", AcquireOptions.EXISTING);
+    void waitingAcquire_thatARemovalOvertook_failsAndIsNotRetried() {
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.CREATE);
         client.request("removeLock", LOCK);
+
         node.refuse(node.expect("acquireLock"), -10021);
         node.reply(node.expect("removeLock"), Map.of());
         node.loop.advance(1_000);
-        node.refuse(node.expect("acquireLock"), -14007);
+
+        node.expectNothing();
+        assertRemoved(grant);
+    }
+
+    @Test
+    void callThatWaitsInsideTheClient_doesNotBringARemovedLockBack() {
+        node.acquire(client, 7, 300);
+        CompletableFuture<Grant> next = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("removeLock", LOCK);
+        JsonObject removal = node.expect("removeLock");
+
+        node.lockLost("REMOVED", 7);
+        node.reply(removal, Map.of());
+
+        node.expectNothing();
+        assertRemoved(next);
+    }
+
+    @Test
+    void commitThatRemoves_failsEarlierCalls_butNotLaterOnes() {
+        Grant grant = node.acquire(client, 7, 300);
+        CompletableFuture<Grant> earlier = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        grant.commitAsync(Map.of(), true);
+        CompletableFuture<Grant> later = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+
+        node.reply(node.expect("commitLock"), Map.of());
+        node.grant(node.expect("acquireLock"), 8, 300);
+
+        assertRemoved(earlier);
+        assertThat(later).isCompleted();
+    }
+
+    private static void assertRemoved(CompletableFuture<Grant> call) {
+        assertThat(call).isCompletedExceptionally();
+        assertThatThrownBy(call::join)
+                .cause()
+                .isInstanceOfSatisfying(
+                        LocksException.class, e -> assertThat(e.detail()).isEqualTo("REMOVED"));
+    }
+
+    @Test
+    void revocation_doesNotOvertakeACallThatWaitsForARelease() {
+        node.acquire(client, 7, 300).releaseAsync();
+        client.tryAcquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("revokeLock", LOCK);
+        JsonObject release = node.expect("releaseLock");
+        node.expectNothing();
+
+        node.reply(release, Map.of());
+        node.grant(node.expect("acquireLock"), 8, 300);
+
+        node.expect("revokeLock");
+    }
+
+    @Test
+    void cancelledCallThatWaitsForARelease_holdsNothingBack() {
+        node.acquire(client, 7, 300).releaseAsync();
+        CompletableFuture<Grant> call = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("setLock", LOCK);
+        node.expect("releaseLock");
+        node.expectNothing();
+
+        call.cancel(false);
+
+        node.expect("setLock");
+    }
+
+    @Test
+    void refusedCommit_isOvertakenByNeitherAReleaseNorTheLogout() {
+        Grant grant = node.acquire(client, 7, 300);
+        CompletableFuture<Void> committed = grant.commitAsync(Map.of("k", "v"), false);
+        grant.releaseAsync();
+        client.closeAsync();
+
+        node.refuse(node.expect("commitLock"), -10021);
+        node.expectNothing();
+        node.loop.advance(1_000);
+        node.reply(node.expect("commitLock"), Map.of());
+
+        node.expect("logout");
+        assertThat(committed).isCompleted();
+    }
+
+    @Test
+    void refusedHandOver_isNotOvertakenByARelease() {
+        Grant grant = node.acquire(client, 7, 300);
+        grant.handOverAsync("bob");
+        grant.releaseAsync();
+
+        node.refuse(node.expect("releaseLock"), -14009);
         node.loop.advance(1_000);
 
+        assertThat(node.expect("releaseLock").getString("to")).isEqualTo("bob");
         node.expectNothing();
     }
 
     @Test
-    void setLock_thatOvertookARequestWithoutEffect_isNotRepeated() {
-        client.request("removeLock", LOCK);
+    void requestsBehindARefusedOne_leaveTogetherOnceItIsAnswered() {
         client.request("setLock", LOCK);
-        node.refuse(node.expect("removeLock"), -14009);
+        node.refuse(node.expect("setLock"), -14009);
+        for (int i = 0; i < 3; i++) {
+            client.request("setLock", LOCK);
+        }
+        node.loop.advance(1_000);
+
+        node.reply(node.expect("setLock"), Map.of());
+
+        for (int i = 0; i < 3; i++) {
+            node.expect("setLock");
+        }
+    }
+
+    @Test
+    void setLock_thatOvertookARequestWithoutEffect_isNotRepeated() {
+        client.request("setLock", LOCK);
+        client.request("setLock", LOCK);
+        node.refuse(node.expect("setLock"), -14009);
         node.reply(node.expect("setLock"), Map.of());
         node.loop.advance(1_000);
-        node.refuse(node.expect("removeLock"), -14007);
+        node.refuse(node.expect("setLock"), -14004);
         node.loop.advance(1_000);
 
         node.expectNothing();
@@ -169,16 +307,10 @@ class LockOrderTest {
 
         void check() {
             Model expected = new Model();
-            List<CompletableFuture<?>> calls = new ArrayList<>();
             int acquireAt = random.nextInt(6);
             for (int i = 0; i < 5; i++) {
                 String operation = i == acquireAt ? "acquireLock" : random.nextBoolean() ? "setLock" : "removeLock";
-                // A removal that has succeeded is never repeated, so the manual tells the app to wait for earlier
-                // calls.
-                while (operation.equals("removeLock") && !calls.stream().allMatch(CompletableFuture::isDone)) {
-                    serveFor(50);
-                }
-                calls.add(call(operation, 20 + i));
+                call(operation, 20 + i);
                 expected.apply(operation, 20 + i);
                 serveFor(random.nextBoolean() ? 0 : random.nextInt(500));
             }
@@ -189,7 +321,10 @@ class LockOrderTest {
         private CompletableFuture<?> call(String operation, int ttl) {
             trace.add("call " + operation);
             return switch (operation) {
-                case "acquireLock" -> client.acquireAsync("c", "l", AcquireOptions.CREATE);
+                case "acquireLock" ->
+                    random.nextBoolean()
+                            ? client.acquireAsync("c", "l", AcquireOptions.CREATE)
+                            : client.tryAcquireAsync("c", "l", AcquireOptions.CREATE);
                 case "setLock" ->
                     client.request(
                             operation, Map.of("channel", "c", "lockName", "l", "ifExists", "update", "ttl", ttl));

@@ -146,8 +146,26 @@ class RequestPaceTest {
         client.request("commitLock", Map.of("channel", "c", "lockName", "l"));
         grant.releaseAsync();
 
-        assertThat(node.expect("commitLock").getString("lockName")).isEqualTo("l");
+        JsonObject commit = node.expect("commitLock");
+        assertThat(commit.getString("lockName")).isEqualTo("l");
+        node.expectNothing();
+        node.refuse(commit, -12014);
         node.expect("releaseLock");
+    }
+
+    @Test
+    void requestAfterTheBacklog_leavesAtOnce() {
+        client.tryAcquireAsync("c", "first", AcquireOptions.CREATE);
+        node.refuse(node.expect("acquireLock"), -10021);
+        node.loop.advance(100);
+        node.grant(node.expect("acquireLock"), 7, 300);
+
+        for (int click = 0; click < 10; click++) {
+            node.loop.advance(250);
+            client.tryAcquireAsync("c", "shape" + click, AcquireOptions.CREATE);
+            node.loop.advance(0);
+            node.grant(node.expect("acquireLock"), 8 + click, 300);
+        }
     }
 
     @Test

@@ -63,6 +63,9 @@ final class ScriptedNode implements Transport {
     /** What the last heartbeat before a close with 1001 says; 0 for nothing. */
     int returnMillis;
 
+    /** Further fields of the replies to logins. */
+    final JsonObject abilities = new JsonObject();
+
     private JsonObject lastHeartbeat = new JsonObject();
 
     @Override
@@ -133,7 +136,7 @@ final class ScriptedNode implements Transport {
                 .put("held", new JsonArray(List.of(held)))
                 .put("heartbeatMs", 5_000)
                 .put("offlineAfterMs", 15_000);
-        reply(login, fields.getMap());
+        reply(login, fields.mergeIn(abilities).getMap());
         lastHeartbeat = heartbeatEvent(0, 0, true);
         return login;
     }

@@ -3,6 +3,7 @@ package io.rtmlocks.client;
 
 import java.util.EnumSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Clients whose pauses follow a seed, for simulations in other packages. */
@@ -15,6 +16,11 @@ public final class SeededClients {
 
     /** Does not block, so that the thread of a simulation can call it. */
     public static CompletableFuture<Subscription> subscribe(LocksClient client, String channel) {
-        return client.subscribeAsync(channel, EnumSet.of(EventKind.LOCK), event -> {});
+        return subscribe(client, channel, event -> {});
+    }
+
+    public static CompletableFuture<Subscription> subscribe(
+            LocksClient client, String channel, Consumer<Frame> listener) {
+        return client.subscribeAsync(channel, EnumSet.of(EventKind.LOCK), listener);
     }
 }

@@ -4,7 +4,9 @@ package io.rtmlocks.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.Grant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -14,13 +16,15 @@ import java.util.SplittableRandom;
  * which the programs release all that they get.
  *
  * <p>Invariants: no client trusts a grant that has ended, except as {@link GrantOracle} says; without faults, none gives a grant up early;
- * no client fails for good; in the end every call has ended, no lock has an owner or a waiter, and no client has a
+ * no client fails for good; no warning waits for another listener; a subscription works again when the faults are over and its right is
+ * back; in the end every call has ended, no lock has an owner or a waiter, and no client has a
  * subscription.
  */
 final class ClientSimulation {
     private static final boolean IS_TRACED = Boolean.getBoolean("rtm.trace");
     private static final long ACTIVE_MILLIS = 120_000;
-    private static final int STEP_MILLIS_MAX = 100;
+    private static final int BLOCKED_MAX = 2;
+    static final int STEP_MILLIS_MAX = 100;
 
     /** Each of the waits that are left may keep its lock for a minute. */
     private static final long FINISH_MILLIS_MAX = 3_600_000;
@@ -32,6 +36,9 @@ final class ClientSimulation {
     final MemoryGateway gateway = new MemoryGateway(clock);
     final GrantOracle oracle = new GrantOracle(clock, gateway);
     final List<String> openCalls = new ArrayList<>();
+
+    /** The callbacks of slow programs. They run between the steps of the clock, so that time can pass while one of them blocks. */
+    final Deque<Runnable> slowCallbacks = new ArrayDeque<>();
 
     /** Whether the network has no faults. */
     final boolean isCalm;
@@ -47,6 +54,7 @@ final class ClientSimulation {
     private final List<Runnable> checks = new ArrayList<>();
 
     private int lastProgram;
+    private int blocked;
 
     /** @param counts gets how often each thing has happened */
     ClientSimulation(long seed, Map<String, Long> counts) {
@@ -72,6 +80,12 @@ final class ClientSimulation {
             }
             step(random.nextInt(STEP_MILLIS_MAX));
         }
+        programs.forEach(SimulatedProgram::settle);
+        step(REST_MILLIS);
+        long probeMillis = clock.nowMillis();
+        oracle.causeEvent();
+        step(5_000);
+        programs.forEach(program -> program.checkHasHeard(probeMillis));
         programs.forEach(SimulatedProgram::finish);
         while (!openCalls.isEmpty() && clock.nowMillis() < FINISH_MILLIS_MAX) {
             step(1_000);
@@ -94,8 +108,33 @@ final class ClientSimulation {
         return programs.get(random.nextInt(programs.size()));
     }
 
+    /** Lets time pass inside a callback. Other callbacks run meanwhile, as they would on other threads. */
+    void block(long millis) {
+        if (blocked < BLOCKED_MAX) {
+            count("blocking callback");
+            blocked++;
+            advance(millis);
+            blocked--;
+        }
+    }
+
+    private void advance(long millis) {
+        long endMillis = clock.nowMillis() + millis;
+        runSlowCallbacks();
+        do {
+            clock.advance(Math.max(0, Math.min(STEP_MILLIS_MAX, endMillis - clock.nowMillis())));
+            runSlowCallbacks();
+        } while (clock.nowMillis() < endMillis);
+    }
+
+    private void runSlowCallbacks() {
+        while (!slowCallbacks.isEmpty()) {
+            slowCallbacks.remove().run();
+        }
+    }
+
     private void step(long millis) {
-        clock.advance(millis);
+        advance(millis);
         if (oracle.checkExclusion() > 0) {
             count("excused");
         }

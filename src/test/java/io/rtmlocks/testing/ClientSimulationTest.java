@@ -52,7 +52,8 @@ class ClientSimulationTest {
                     .containsKeys("acquire", "tryAcquire", "acquireAll", "renew", "release", "handOver", "close")
                     .containsKeys("promoteWait", "demoteWait", "ticket", "setLock", "revokeLock", "removeLock")
                     .containsKeys("MAX_HOLD", "REVOKED", "REMOVED", "UNCERTAIN", "SESSION_LOST", "CLOSED", "excused")
-                    .containsKeys("token", "call from a callback", "throw from a callback", "crowd at close");
+                    .containsKeys("token", "call from a callback", "throw from a callback", "crowd at close")
+                    .containsKeys("warning", "blocking callback", "subscription ended");
         }
     }
 }

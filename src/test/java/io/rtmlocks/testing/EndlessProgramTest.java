@@ -113,7 +113,7 @@ class EndlessProgramTest {
             Grant grant = client.acquire(channel, name, CREATE);
             client.storage(channel).write(Map.of(name, "begun"), grant);
             grant.commit(Map.of(name, "done"));
-            client.storage(channel).remove(List.of(name), null);
+            client.storage(channel).remove(List.of(name));
         });
     }
 

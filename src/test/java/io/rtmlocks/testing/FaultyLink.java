@@ -16,9 +16,13 @@ import java.util.function.Consumer;
 /**
  * The network and the proxy between one client and the service in memory. Each direction of a connection keeps its order, as TCP does.
  * It also fails requests as a gateway does whose shard is away, so that their retries arrive after later requests, refuses
- * {@code changeWait} as in an upgrade, has the service forget a session, and lets login tokens expire. A token is the time of its expiry.
+ * {@code changeWait} as in an upgrade, has the service forget a session, and lets login tokens expire. A token is the time of its expiry,
+ * followed by {@link #WITHOUT_RIGHTS} if it does not cover the channel.
  */
 final class FaultyLink implements Transport {
+    static final String WITHOUT_RIGHTS = " without rights";
+
+    private static final Set<String> NEED_NO_RIGHT = Set.of("releaseLock", "cancelAcquire", "unsubscribe");
     private static final int BROKEN = 1006;
     private static final int TOKEN_EXPIRED = 4401;
     private static final long TOKEN_WARNING_MILLIS = 5_000;
@@ -143,6 +147,8 @@ final class FaultyLink implements Transport {
         private Socket service;
         private boolean isAbandoned;
         private long tokenEndMillis;
+        private boolean hasRights = true;
+        private boolean isSubscribed;
 
         Wire(Listener client) {
             this.client = client;
@@ -169,8 +175,16 @@ final class FaultyLink implements Transport {
             boolean fails =
                     clock.nowMillis() < failingUntilMillis && request.containsKey("channel") && random.nextBoolean();
             Long id = request.getLong("id");
-            if (request.containsKey("token") && !acceptToken(Long.parseLong(request.getString("token")))) {
+            if (request.containsKey("token") && !acceptToken(request.getString("token"))) {
                 onText(JsonObject.of("id", id, "errorCode", -10009).encode());
+                return;
+            }
+            String operation = request.getString("op");
+            if (!hasRights
+                    && request.containsKey("channel")
+                    && !NEED_NO_RIGHT.contains(operation)
+                    && !passedIds.contains(id)) {
+                onText(JsonObject.of("id", id, "errorCode", -14010).encode());
                 return;
             }
             if (fails && !passedIds.contains(id) && random.nextBoolean()) {
@@ -184,22 +198,36 @@ final class FaultyLink implements Transport {
                 unknownOutcomes.add(id);
             }
             passedIds.add(id);
+            isSubscribed = operation.equals("subscribe") || (isSubscribed && !operation.equals("unsubscribe"));
             String passed = request.encode();
             trace.accept("service gets " + passed);
             service.send(passed);
             disturbSometimes(request.containsKey("maxHoldSeconds") ? 8 : 64);
         }
 
-        private boolean acceptToken(long endMillis) {
+        private boolean acceptToken(String token) {
+            long endMillis = Long.parseLong(token.replace(WITHOUT_RIGHTS, ""));
             long leftMillis = endMillis - clock.nowMillis();
             if (leftMillis > 0) {
                 tokenEndMillis = endMillis;
+                setRights(!token.endsWith(WITHOUT_RIGHTS));
                 String warning = JsonObject.of("event", "session", "type", "TOKEN_WILL_EXPIRE")
                         .encode();
                 whileTokenLasts(Math.max(1, leftMillis - TOKEN_WARNING_MILLIS), () -> onText(warning));
                 whileTokenLasts(leftMillis, () -> cut(TOKEN_EXPIRED));
             }
             return leftMillis > 0;
+        }
+
+        private void setRights(boolean areGiven) {
+            hasRights = areGiven;
+            if (!hasRights && isSubscribed) {
+                isSubscribed = false;
+                onText(JsonObject.of("event", "session", "type", "SUBSCRIPTION_ENDED")
+                        .put("channelType", "MESSAGE")
+                        .put("channel", GrantOracle.CHANNEL)
+                        .encode());
+            }
         }
 
         private void whileTokenLasts(long delayMillis, Runnable task) {
@@ -234,7 +262,11 @@ final class FaultyLink implements Transport {
 
         @Override
         public void onText(String sent) {
-            Long id = new JsonObject(sent).getLong("id");
+            JsonObject frame = new JsonObject(sent);
+            if ("lock".equals(frame.getString("event")) && !isSubscribed) {
+                return;
+            }
+            Long id = frame.getLong("id");
             String text = unknownOutcomes.remove(id) ? failure(id, -14002, "") : sent;
             down.add(() -> {
                 if (!isAbandoned) {

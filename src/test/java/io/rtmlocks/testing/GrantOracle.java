@@ -169,6 +169,11 @@ final class GrantOracle {
         assertThat(isDue).as("%s is lost in time, by %s", lost, cause).isTrue();
     }
 
+    /** Makes the service send an event to all subscribers. */
+    void causeEvent() {
+        watcher.send("setLock", "'channel': '" + CHANNEL + "', 'lockName': 'probe'");
+    }
+
     void checkAllFree() {
         assertThat(query())
                 .as("locks that nobody wants")

@@ -9,6 +9,7 @@ import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
+import io.rtmlocks.client.concurrent.RtmLock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -159,5 +162,51 @@ class MemoryNodeTest {
         node.advance(Duration.ZERO);
         assertThat(bob.storage("room").read()).isEqualTo(Map.of("title", "Hamlet"));
         assertThat(events).containsExactly("SNAPSHOT", "SET", "ACQUIRED", "RELEASED");
+    }
+
+    @Test
+    void slowWarning_delaysNoOtherWarning() throws Exception {
+        try (MemoryNode service = new MemoryNode()) {
+            LocksClient owner = service.connect("owner");
+            LocksClient chief = service.connect("chief");
+            CountDownLatch warned = new CountDownLatch(2);
+            CompletableFuture<Void> saved = new CompletableFuture<>();
+            for (String name : List.of("7", "8")) {
+                owner.acquire("documents", name, AcquireOptions.CREATE.onEnding(ending -> {
+                    warned.countDown();
+                    saved.join();
+                }));
+                chief.acquireAsync("documents", name, AcquireOptions.EXISTING.takeOver(Duration.ofSeconds(5), ""));
+            }
+
+            boolean areBothWarned = warned.await(30, TimeUnit.SECONDS);
+            saved.complete(null);
+
+            assertThat(areBothWarned).isTrue();
+        }
+    }
+
+    @Test
+    void refusedRelease_isThrownByCloseAndUnlock() throws InterruptedException {
+        try (MemoryNode service = new MemoryNode()) {
+            LocksClient client = service.connect("alice");
+            Grant grant = client.acquire("room", "a", AcquireOptions.CREATE);
+            RtmLock lock = new RtmLock(client, "room", "b");
+            lock.lock();
+            service.refuseNext("releaseLock", -14010);
+            service.refuseNext("releaseLock", -14010);
+
+            assertThatThrownBy(grant::close).isInstanceOf(LocksException.class);
+            assertThatThrownBy(lock::unlock).isInstanceOf(LocksException.class);
+            assertThat(lock.isInUse()).isFalse();
+        }
+    }
+
+    @Test
+    void requestAboveTheFrameLimit_failsAsWithANode() {
+        try (MemoryNode service = new MemoryNode()) {
+            assertThatThrownBy(() -> service.connect("alice").storage("room").write(Map.of("k", "x".repeat(70_000))))
+                    .hasMessageContaining("http.frameBytesMax");
+        }
     }
 }

@@ -5,18 +5,23 @@ import static io.rtmlocks.testing.GrantOracle.CHANNEL;
 
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.EventLoop;
+import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.GrantList;
 import io.rtmlocks.client.LinkState;
+import io.rtmlocks.client.LockEnding;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import io.rtmlocks.client.SeededClients;
 import io.rtmlocks.client.Subscription;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +31,8 @@ import java.util.stream.Stream;
 
 /**
  * A program with one client. It makes random calls, and draws each of their options independently of the others and of the past. Its
- * callbacks may throw or make further calls, its login tokens may expire, and it may close with thousands of calls waiting.
+ * callbacks may throw, block or make further calls, its login tokens may expire or lack the rights for the channel, and it may close with
+ * thousands of calls waiting.
  */
 final class SimulatedProgram {
     static final List<String> USERS = List.of("alice", "bob");
@@ -45,6 +51,13 @@ final class SimulatedProgram {
     private final List<CompletableFuture<?>> waits = new ArrayList<>();
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final boolean isUnruly;
+    private final boolean isSlow;
+
+    /** By fencing token: the latest of the arrival of a warning, the arrival of the grant, and the return of its previous warning. */
+    private final Map<Long, Long> warningDueMillis = new HashMap<>();
+
+    private long heardMillis = -1;
+    private boolean isSettling;
     private boolean isClosed;
     private boolean isFinishing;
 
@@ -55,22 +68,56 @@ final class SimulatedProgram {
         this.name = userId + number;
         int delayMillisMax = world.isCalm ? random.nextInt(50) : 1 << random.nextInt(10);
         this.link = new FaultyLink(
-                world.clock, world.gateway, random.split(), delayMillisMax, world.oracle::onDelivered, this::trace);
+                world.clock, world.gateway, random.split(), delayMillisMax, this::onDelivered, this::trace);
         link.disturbAfterFrames(!world.isCalm && random.nextBoolean());
         this.isUnruly = random.nextBoolean();
+        this.isSlow = !world.isCalm && oneIn(3);
+        EventLoop loop = world.clock.loopOfClient();
         this.client = SeededClients.open(
                 LocksClient.builder("ws://in-memory/rtm", userId)
                         .onLinkChange(this::onLinkChange)
                         .onSessionEvent(event -> misbehave())
                         .onRetry(refusal -> misbehave())
                         .tokenSupplier(random.nextBoolean() ? this::newToken : null),
-                new InlineLoop(world.clock.loopOfClient()),
+                new InlineLoop(loop, isSlow ? world.slowCallbacks::add : loop::execute),
                 link,
                 random.split());
     }
 
     private void trace(String text) {
         world.trace(name + ": " + text);
+    }
+
+    private void onDelivered(JsonObject frame) {
+        world.oracle.onDelivered(frame);
+        if (Set.of("LOCK_ENDING", "LOCK_KEPT").contains(frame.getString("type", ""))) {
+            warningDueMillis.put(frame.getLong("fencingToken"), world.clock.nowMillis());
+        }
+    }
+
+    private void onEnding(LockEnding ending) {
+        long token = ending.grant().token();
+        long lateMillis = world.clock.nowMillis() - warningDueMillis.get(token);
+        if (grants.contains(ending.grant()) && lateMillis > ClientSimulation.STEP_MILLIS_MAX) {
+            world.fail(name + " is warned " + lateMillis + " ms late of the end of " + ending.grant());
+        }
+        world.count("warning");
+        try {
+            misbehave();
+        } finally {
+            warningDueMillis.put(token, world.clock.nowMillis());
+        }
+    }
+
+    private void onEvent(Frame event) {
+        if (event.text("event").equals("lock")) {
+            heardMillis = world.clock.nowMillis();
+        } else {
+            world.count("subscription ended");
+        }
+        if (oneIn(10)) {
+            misbehave();
+        }
     }
 
     private void onLinkChange(LinkState state, String reason) {
@@ -83,16 +130,20 @@ final class SimulatedProgram {
 
     private String newToken() {
         world.count("token");
-        boolean isFaulty = !world.isCalm && !isFinishing;
+        boolean isFaulty = !world.isCalm && !isSettling;
         if (isFaulty) {
             misbehave();
         }
-        return String.valueOf(world.clock.nowMillis() + (isFaulty && oneIn(4) ? -1 : random.nextInt(10_000, 40_000)));
+        long endMillis = world.clock.nowMillis() + (isFaulty && oneIn(4) ? -1 : random.nextInt(10_000, 40_000));
+        return endMillis + (isFaulty && oneIn(4) ? FaultyLink.WITHOUT_RIGHTS : "");
     }
 
     /** What any callback may do after its work. */
     private void misbehave() {
-        if (isUnruly && !isFinishing && oneIn(6)) {
+        if (isSlow && !isSettling && oneIn(8)) {
+            world.block(random.nextInt(4_000));
+        }
+        if (isUnruly && !isSettling && oneIn(6)) {
             world.count("call from a callback");
             act();
         }
@@ -138,7 +189,8 @@ final class SimulatedProgram {
             case 19, 20 -> track("demoteWait", client.demoteWaitAsync(CHANNEL, lock));
             case 21, 22 -> watchBriefly(lock);
             case 23 ->
-                track("subscribe", SeededClients.subscribe(client, CHANNEL)).thenAccept(this::onSubscribed);
+                track("subscribe", SeededClients.subscribe(client, CHANNEL, this::onEvent))
+                        .thenAccept(this::onSubscribed);
             case 24, 25 -> withAny(subscriptions, this::unsubscribe);
             case 26, 27, 28 -> callWithLooseValues(lock);
             default -> actRarely(lock);
@@ -190,6 +242,7 @@ final class SimulatedProgram {
         switch (random.nextInt(world.rarity)) {
             case 0 -> request("revokeLock", Map.of("channel", CHANNEL, "lockName", lock));
             case 1 -> request("removeLock", Map.of("channel", CHANNEL, "lockName", lock));
+            case 5 -> withAny(grants, grant -> track("commit", grant.commitAsync(Map.of(), oneIn(2))));
             case 2, 3 ->
                 request(
                         "setLock",
@@ -216,6 +269,7 @@ final class SimulatedProgram {
         options = oneIn(6) ? options.takeOver(notice(), "") : options;
         options = oneIn(4) ? options.onPosition(position -> misbehave()) : options;
         options = oneIn(4) ? options.onWanted(wanted -> misbehave()) : options;
+        options = oneIn(2) ? options.onEnding(this::onEnding) : options;
         Consumer<Grant> onGrant = grant -> onGrant(grant, isShared);
         if (oneIn(5)) {
             CompletableFuture<GrantList> all = client.acquireAllAsync(CHANNEL, List.of(lock, pick(LOCKS)), options);
@@ -240,6 +294,7 @@ final class SimulatedProgram {
     private void onGrant(Grant grant, boolean isShared) {
         trace("has " + grant + " for " + grant.validFor());
         grants.add(grant);
+        warningDueMillis.put(grant.token(), world.clock.nowMillis());
         world.oracle.onHandedOut(grant, isShared);
         grant.onLost(cause -> onLost(grant, cause));
         if (isFinishing) {
@@ -292,10 +347,21 @@ final class SimulatedProgram {
         return result;
     }
 
+    /** Stops making calls. From now on, its tokens have all rights, and its link gets no new faults. */
+    void settle() {
+        isSettling = true;
+        link.disturbAfterFrames(false);
+    }
+
+    void checkHasHeard(long sinceMillis) {
+        if (!isClosed && !subscriptions.isEmpty() && heardMillis < sinceMillis) {
+            world.fail(name + " has a subscription, but gets no events");
+        }
+    }
+
     /** Releases what it has, and whatever it still gets. */
     void finish() {
         isFinishing = true;
-        link.disturbAfterFrames(false);
         List.copyOf(subscriptions).forEach(this::unsubscribe);
         List.copyOf(grants).forEach(this::release);
     }
@@ -322,8 +388,12 @@ final class SimulatedProgram {
         }
     }
 
-    /** Runs the code of the program on the loop as well, so that a seed has one outcome. */
-    record InlineLoop(EventLoop loop) implements EventLoop {
+    /** Runs the code of the program on the test's thread as well, so that a seed has one outcome. */
+    record InlineLoop(EventLoop loop, Executor users) implements EventLoop {
+        InlineLoop(EventLoop loop) {
+            this(loop, loop::execute);
+        }
+
         @Override
         public long nowMillis() {
             return loop.nowMillis();
@@ -332,11 +402,6 @@ final class SimulatedProgram {
         @Override
         public void execute(Runnable task) {
             loop.execute(task);
-        }
-
-        @Override
-        public Executor users() {
-            return loop::execute;
         }
 
         @Override
