@@ -7,9 +7,12 @@ import io.rtmlocks.client.LockNames;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -27,16 +30,15 @@ import net.javacrumbs.shedlock.support.LockException;
 /**
  * Lets ShedLock run a scheduled task in only one process at a time.
  *
- * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}, but no longer than the service's maximum
- * ttl. A warning is logged if that maximum is the shorter of the two. A task that is running when the client is closed keeps its lock until
- * it has finished, on whichever thread it runs. ShedLock does not tell a task that was handed to another thread from one that is never
- * unlocked, so that one keeps its lock too, for {@code lockAtMostFor}.
+ * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}. A task that is running when the client is
+ * closed keeps its lock until it has finished, on whichever thread it runs. ShedLock does not tell a task that was handed to another thread
+ * from one that is never unlocked, so that one keeps its lock too, for {@code lockAtMostFor}. After a task has finished, its lock stays
+ * taken until {@code lockAtLeastFor} has passed.
  *
- * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
- * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. That time counts from the
- * latest renewal, of which the provider sends about two a second at most, for all its locks together. A warning is logged if
- * {@code lockAtLeastFor} is longer than that. If the service's limit is also below the lock's ttl, the closed client holds the lock itself
- * for as long as the process lives. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
+ * <p>For both times, the service {@linkplain AcquireOptions#keep keeps} the lock without the process, but for at most one day, or for its
+ * {@code lock.keepMaxSeconds} if that is shorter. That time counts from the latest renewal, of which the provider sends about two a second
+ * at most, for all its locks together. A warning is logged if a task needs more. If the service's limit is also below the lock's ttl, a
+ * closed client holds the lock itself for as long as the process lives, and the lock ends one ttl later.
  *
  * <p>A task keeps running if its lock is revoked, so a long task should check {@link #grant}. Locks can be extended, also by
  * {@code KeepAliveLockProvider}. A task's name that is not a valid lock name is hashed.
@@ -47,13 +49,21 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
 
-    /**
-     * The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process delays the release itself,
-     * and keeps renewing the minimum hold time.
-     */
-    private static final Duration MIN_HOLD_MAX = Duration.ofDays(1);
+    /** The longest time for which the service keeps a lock without its client. The provider covers a longer one by renewing. */
+    private static final Duration KEEP_MAX = Duration.ofDays(1);
 
-    /** A minimum hold time that is too short is renewed this many times in its length, but at most once a second. */
+    /** The longest maximum hold time that the service accepts. Each renewal restarts it. */
+    private static final Duration HOLD_MAX = Duration.ofDays(365);
+
+    /** Asks for the service's longest ttl, so that a grant survives as long an outage as possible. The maximum hold time still ends it. */
+    private static final AcquireOptions CREATE = AcquireOptions.CREATE.ttl(KEEP_MAX);
+
+    /** The causes of a loss after which the service still keeps the lock for the task. */
+    private static final Set<String> OUTAGES = Set.of("OFFLINE", "UNCERTAIN", "SESSION_LOST");
+
+    private static final Duration UNLOCK_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A lock that is kept for too short a time is renewed this many times in that time, but at most once a second. */
     private static final int RENEWALS_PER_HOLD = 10;
 
     /** Renewals count towards the client's rate limit for acquires, so each lock that needs them makes all of them this much rarer. */
@@ -75,9 +85,6 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final Set<HeldLock> renewing = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean hasWarnedOfShortHold = new AtomicBoolean();
-
-    /** The service's maximum ttl. It is unknown, and treated as unlimited, until the service has capped the ttl of a task. */
-    private volatile Duration longestTtl = Duration.ofSeconds(Long.MAX_VALUE);
 
     /**
      * Creates a provider that names each lock after its task.
@@ -116,53 +123,77 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = LockNames.of(configuration.getName());
         CompletableFuture<Void> endOfWork = new CompletableFuture<>();
-        AcquireOptions terms =
-                terms(configuration).usedBy(Thread.currentThread()).usedUntil(endOfWork);
-        Optional<Grant> acquired = Optional.empty();
+        AcquireOptions options = CREATE.maxHold(maxHoldFor(configuration.getLockAtMostFor()))
+                .usedBy(Thread.currentThread())
+                .usedUntil(endOfWork);
         try {
-            acquired = client.tryAcquireUninterruptibly(channel, name, terms);
-            acquired.ifPresent(grant -> keepWhileOffline(grant, configuration));
-            if (acquired.isPresent() && acquired.get().validFor().isZero()) {
-                acquired.get().close();
-                return Optional.empty();
-            }
-            return acquired.map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
+            return client.tryAcquireUninterruptibly(channel, name, options)
+                    .filter(grant -> claim(grant, configuration))
+                    .map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
         } catch (LocksException e) {
-            acquired.ifPresent(Grant::close);
             throw new LockException("cannot lock " + configuration.getName() + ": " + e.getMessage(), e);
         }
     }
 
-    /** Converts ShedLock's durations to the whole seconds that the service needs. A local timer releases the lock at the exact time. */
-    private AcquireOptions terms(LockConfiguration configuration) {
-        Duration atMost = Duration.ofSeconds(configuration.getLockAtMostFor().toSeconds() + 1);
-        Duration ttl = atMost.compareTo(longestTtl) < 0 ? atMost : longestTtl;
-        AcquireOptions terms = AcquireOptions.CREATE.maxHold(atMost).ttl(ttl);
-        return withMinHold(terms, configuration.getLockAtLeastFor());
+    /**
+     * Has the service keep a new grant for the task, or gives the grant up and returns false. The service hands a kept lock to any client
+     * of the same user. The acquire does not ask to keep the lock, so a grant that is kept already belongs to another run of the task.
+     */
+    private static boolean claim(Grant grant, LockConfiguration configuration) {
+        if (!grant.keptFor().isZero()) {
+            await(grant.leaveAsync());
+            return false;
+        }
+        boolean isClaimed = false;
+        try {
+            var unused = grant.renewUninterruptibly(keptFor(configuration.getLockAtMostFor()));
+            isClaimed = !grant.validFor().isZero();
+            return isClaimed;
+        } finally {
+            if (!isClaimed) {
+                await(grant.releaseAsync());
+            }
+        }
     }
 
-    /** Asks the service for as much of this time as it accepts. */
-    private static AcquireOptions withMinHold(AcquireOptions terms, Duration time) {
-        long seconds = Math.min(time.toSeconds(), MIN_HOLD_MAX.toSeconds());
-        return seconds > 0 ? terms.minHold(Duration.ofSeconds(seconds)) : terms;
+    /** The terms with which the lock stays taken for this time, in the service's whole seconds. A local timer ends it at the exact time. */
+    private static AcquireOptions keptFor(Duration time) {
+        Duration keep = Duration.ofSeconds(Math.max(1, time.minusNanos(1).toSeconds() + 1));
+        return AcquireOptions.EXISTING.maxHold(maxHoldFor(time)).keep(min(keep, KEEP_MAX));
     }
 
-    /** Raises the ttl to {@code lockAtMostFor} if the lock already existed with a shorter one, and warns if the service caps it. */
-    private void keepWhileOffline(Grant grant, LockConfiguration configuration) {
-        Duration atMostFor = configuration.getLockAtMostFor();
-        if (grant.ttl().compareTo(atMostFor) >= 0 || grant.ttl().compareTo(longestTtl) >= 0) {
-            return;
+    private static Duration maxHoldFor(Duration time) {
+        return min(Duration.ofSeconds(Math.max(0, time.toSeconds()) + 1), HOLD_MAX);
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    /** Waits a few seconds for a request, whatever its outcome. The thread stays interrupted if it was. */
+    private static void await(CompletableFuture<?> request) {
+        BlockingQueue<Boolean> done = new ArrayBlockingQueue<>(1);
+        var unused = request.whenComplete((value, failure) -> done.add(true));
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            var unusedResult = done.poll(UNLOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            isInterrupted = true;
         }
-        if (grant.renewUninterruptibly(terms(configuration)) && grant.ttl().compareTo(atMostFor) < 0) {
-            longestTtl = grant.ttl();
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "The task {0} may run twice if its process pauses for longer than {1}: lockAtMostFor is {2},"
-                            + " but lock.ttlMaxSeconds of the service is lower",
-                    configuration.getName(),
-                    longestTtl,
-                    atMostFor);
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    /** Releases a task's lock. After an outage, the service has ended the grant but keeps the lock, so it has to be reclaimed first. */
+    private CompletableFuture<Void> release(Grant grant) {
+        return grant.releaseAsync()
+                .thenRun(() -> grant.onLost(cause -> {
+                    if (OUTAGES.contains(cause) && !grant.keptFor().isZero()) {
+                        var unused = client.tryAcquireAsync(channel, grant.lockName(), CREATE)
+                                .thenCompose(Grant::releaseAsync);
+                    }
+                }));
     }
 
     /** One run of a task, from lock to unlock. Extending the lock creates a new {@code HeldLock}, but keeps this object. */
@@ -214,7 +245,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             this.task = task;
             var unused = end.thenCompose(releases -> {
                 cancelRenewal();
-                return releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null);
+                return releases ? release(task.grant) : CompletableFuture.completedFuture(null);
             });
             endAfter(configuration.getLockAtMostFor());
             if (isHoldTooShort()) {
@@ -223,22 +254,26 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             }
         }
 
-        private Duration restOfMinimum() {
-            return Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+        /** How much longer the lock has to stay taken. */
+        private Duration rest() {
+            Instant until =
+                    isUnlocked ? lockConfiguration.getLockAtLeastUntil() : lockConfiguration.getLockAtMostUntil();
+            return Duration.between(ClockProvider.now(), until);
         }
 
-        /** Whether the service would free the lock before {@code lockAtLeastFor} has passed, apart from rounding. */
+        /** Whether the service would free the lock too early without this process, apart from rounding. */
         private boolean isHoldTooShort() {
-            return restOfMinimum().minus(task.grant.keptFor()).toSeconds() > 1;
+            return rest().minus(task.grant.keptFor()).toSeconds() > 1;
         }
 
         private void warnOfShortHold() {
             if (!hasWarnedOfShortHold.getAndSet(true)) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "The task {0} may run again too early if this process stops: lockAtLeastFor is {1}, but the service"
-                                + " keeps the lock of a closed client for only {2} (lock.keepMaxSeconds, at most one day)",
+                        "The task {0} may run again too early if this process stops: lockAtMostFor is {1} and lockAtLeastFor is {2},"
+                                + " but the service keeps the lock without the process for only {3} (lock.keepMaxSeconds, at most one day)",
                         lockConfiguration.getName(),
+                        lockConfiguration.getLockAtMostFor(),
                         lockConfiguration.getLockAtLeastFor(),
                         Duration.ofSeconds(task.grant.keptFor().plusMillis(999).toSeconds()));
             }
@@ -267,13 +302,9 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             }
         }
 
-        /** Restarts the minimum hold time. The maximum hold time frees the lock if this process hangs or dies. */
-        private CompletableFuture<Boolean> renewHold() {
-            Duration rest = restOfMinimum();
-            Duration needed =
-                    isUnlocked ? rest : Duration.between(ClockProvider.now(), lockConfiguration.getLockAtMostUntil());
-            Duration maxHold = Duration.ofSeconds(Math.max(0, needed.toSeconds()) + 1);
-            return task.grant.renewAsync(withMinHold(AcquireOptions.EXISTING.maxHold(maxHold), rest));
+        /** Restarts the time for which the service keeps the lock. The maximum hold time frees it if this process hangs. */
+        private synchronized CompletableFuture<Boolean> renewHold() {
+            return task.grant.renewAsync(keptFor(rest()));
         }
 
         private void endAfter(Duration delay) {
@@ -285,28 +316,38 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             task.end();
             isUnlocked = true;
-            Duration left = restOfMinimum();
             // Compare whole milliseconds, because ShedLock's clock is truncated to them while a task's start time may
             // not be.
-            if (left.toMillis() <= task.grant.keptFor().toMillis()) {
+            if (rest().toMillis() <= 0) {
+                releaseNow();
+                return;
+            }
+            await(renewHold());
+            endAfter(rest());
+            // A lock that a closed client holds on to outlasts the process by its ttl. Let the client leave it only if
+            // the service then keeps it for long enough, or at least for longer than that.
+            Duration kept = task.grant.keptFor();
+            if (!kept.isZero() && (!isHoldTooShort() || kept.compareTo(task.grant.ttl()) > 0)) {
+                task.endOfWork.complete(null);
+            }
+        }
+
+        private void releaseNow() {
+            try {
                 task.grant.close();
+            } catch (LocksException e) {
+                throw new LockException("cannot unlock " + lockConfiguration.getName() + ": " + e.getMessage(), e);
+            } finally {
                 end.complete(true);
-            } else {
-                var unused = renewHold();
-                endAfter(left);
-                // A lock that a closed client holds on to outlasts the process by its ttl.
-                // Let the client release it only if the service then keeps it for longer.
-                if (task.grant.keptFor().compareTo(task.grant.ttl()) > 0) {
-                    task.endOfWork.complete(null);
-                }
             }
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
             try {
-                boolean isExtended =
-                        !end.isDone() && task.grant.renewUninterruptibly(terms(configuration)) && end.complete(false);
+                boolean isExtended = !end.isDone()
+                        && task.grant.renewUninterruptibly(keptFor(configuration.getLockAtMostFor()))
+                        && end.complete(false);
                 return isExtended ? Optional.of(new HeldLock(configuration, task)) : Optional.empty();
             } catch (LocksException e) {
                 throw new LockException("cannot extend " + configuration.getName() + ": " + e.getMessage(), e);

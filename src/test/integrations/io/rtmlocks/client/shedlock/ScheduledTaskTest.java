@@ -57,7 +57,7 @@ class ScheduledTaskTest {
 
     /** What the service sees of a process that stands still, dies or has no network. */
     @ParameterizedTest
-    @ValueSource(ints = {5, 60, 290})
+    @ValueSource(ints = {5, 60, 290, 900})
     void processThatIsGone_keepsItsTaskForLockAtMostFor(int seconds) {
         LockConfiguration task = task("t", Duration.ofSeconds(seconds));
         assertThat(firstProvider.lock(task)).isPresent();
@@ -65,6 +65,84 @@ class ScheduledTaskTest {
         node.advance(Duration.ofSeconds(seconds - 1));
         assertThat(secondProvider.lock(task)).isEmpty();
         node.advance(Duration.ofSeconds(3));
+        assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    /** The service would hand the kept lock to any client of the user. */
+    @Test
+    void processThatIsGone_keepsItsTaskFromProcessesOfTheSameUser() {
+        LockConfiguration task = task("t", Duration.ofMinutes(10));
+        assertThat(firstProvider.lock(task)).isPresent();
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(6));
+        first.closeAsync();
+        node.reconnect("first");
+        RtmLockProvider restarted = new RtmLockProvider(node.connect("first"), "tasks");
+
+        for (int minute = 6; minute < 10; minute++) {
+            assertThat(restarted.lock(task)).isEmpty();
+            assertThat(secondProvider.lock(task)).isEmpty();
+            node.advance(Duration.ofSeconds(61));
+        }
+
+        assertThat(restarted.lock(task)).isPresent();
+    }
+
+    @Test
+    void taskThatOutlivesAnOutage_isFreeAfterUnlock() {
+        LockConfiguration task = task("t", Duration.ofHours(1));
+        SimpleLock lock = firstProvider.lock(task).orElseThrow();
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(6));
+        node.reconnect("first");
+        node.advance(Duration.ofSeconds(15));
+        assertThat(secondProvider.lock(task)).isEmpty();
+
+        lock.unlock();
+        node.advance(Duration.ZERO);
+
+        assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    @Test
+    void extension_replacesLockAtLeastFor() {
+        LockConfiguration task =
+                new LockConfiguration(ClockProvider.now(), "t", Duration.ofHours(1), Duration.ofMinutes(50));
+
+        firstProvider
+                .lock(task)
+                .flatMap(lock -> lock.extend(Duration.ofMinutes(1), Duration.ZERO))
+                .orElseThrow()
+                .unlock();
+
+        assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {365, 3650})
+    void lockAtMostFor_mayBeYears(int days) {
+        LockConfiguration task = task("t", Duration.ofDays(days));
+        SimpleLock lock = firstProvider.lock(task).orElseThrow();
+        assertThat(secondProvider.lock(task)).isEmpty();
+
+        lock.extend(Duration.ofDays(days), Duration.ZERO).orElseThrow().unlock();
+
+        assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    @Test
+    void taskThatEndsAfterTheClose_staysTakenForLockAtLeastFor() {
+        LockConfiguration task =
+                new LockConfiguration(ClockProvider.now(), "t", Duration.ofHours(1), Duration.ofMinutes(2));
+        SimpleLock lock = firstProvider.lock(task).orElseThrow();
+        CompletableFuture<Void> closed = first.closeAsync();
+
+        lock.unlock();
+        node.advance(Duration.ofSeconds(100));
+
+        assertThat(closed).isDone();
+        assertThat(secondProvider.lock(task)).isEmpty();
+        node.advance(Duration.ofSeconds(21));
         assertThat(secondProvider.lock(task)).isPresent();
     }
 
@@ -224,14 +302,14 @@ class ScheduledTaskTest {
     void renewalsOfManyTasks_leaveRoomInTheRateLimitForAcquires() {
         List<Long> renewalDelaysMillis = new ArrayList<>();
         ScheduledThreadPoolExecutor timers =
-                timersThatReport(Duration.ofHours(1), (task, delay) -> renewalDelaysMillis.add(delay.toMillis()));
+                timersThatReport(Duration.ofSeconds(10), (task, delay) -> renewalDelaysMillis.add(delay.toMillis()));
         RtmLockProvider provider = new RtmLockProvider(first, "tasks", timers);
         Instant start = ClockProvider.now();
 
         for (int i = 0; i < 8; i++) {
-            // The service's minimum hold time ends two hours early, as with a low lock.keepMaxSeconds.
+            // The service stops keeping the lock two hours early, as with a low lock.keepMaxSeconds.
             Instant later = start.plus(Duration.ofHours(2));
-            LockConfiguration task = new LockConfiguration(later, "t" + i, Duration.ofHours(3), Duration.ofSeconds(10));
+            LockConfiguration task = new LockConfiguration(later, "t" + i, Duration.ofSeconds(10), Duration.ZERO);
             assertThat(provider.lock(task)).isPresent();
         }
 
@@ -288,8 +366,10 @@ class ScheduledTaskTest {
         LockConfiguration task =
                 new LockConfiguration(ClockProvider.now(), "t", Duration.ofMinutes(2), Duration.ofSeconds(60));
         SimpleLock lock = firstProvider.lock(task).orElseThrow();
-        // The service's minimum hold time now ends 50 seconds early, as with a low lock.keepMaxSeconds.
-        ClockProvider.setClock(Clock.fixed(ClockProvider.now().minusSeconds(50), ZoneOffset.UTC));
+        // The service keeps the lock for two minutes, 50 seconds too few, and does not extend that, as with a low
+        // lock.keepMaxSeconds.
+        ClockProvider.setClock(Clock.fixed(ClockProvider.now().minusSeconds(110), ZoneOffset.UTC));
+        node.refuseNext("acquireLock", -14010);
         lock.unlock();
         node.advance(Duration.ZERO);
 
