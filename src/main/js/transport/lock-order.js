@@ -16,7 +16,7 @@
  * A request that has overtaken an earlier one is repeated in its turn if it had no effect, or if the earlier one may undo it (`UNDONE_BY`).
  * Removals, revocations and commits never overtake, because they must not happen twice: somebody else may have the lock by then.
  *
- * The Java client has the same rules in `LockOrder`.
+ * The Java client keeps the same order in `LockOrder`.
  * @format
  */
 import { BUSY, causeOf } from "../base/errors.js";

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client checks names, times and texts before a call has any effect, and throws a {@link LocksException} with the error code that
  * the service would use. A time that must be at least a second throws an {@link IllegalArgumentException} if it is shorter, and a null
- * name or storage item throws a {@link NullPointerException}. A request above the node's {@code http.frameBytesMax} fails with -10014 and
- * is not sent. Only the service checks the keys and the size of a storage.
+ * name or storage item throws a {@link NullPointerException}. A request above the node's {@code http.frameBytesMax} fails without being
+ * sent. Only the service checks the keys and the size of a storage.
  *
  * <h2>Network failures</h2>
  *

@@ -7,6 +7,7 @@ package io.rtmlocks.client;
  */
 public final class LocksException extends RuntimeException {
     static final int STORAGE_OUTCOME_UNKNOWN = -12018;
+    static final int STORAGE_TOO_LARGE = -12012;
     static final int TOKEN_INVALID = -10005;
     static final int TOKEN_EXPIRED = -10009;
     static final int OUTCOME_UNKNOWN = -14002;

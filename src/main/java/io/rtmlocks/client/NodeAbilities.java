@@ -24,7 +24,9 @@ record NodeAbilities(long frameBytesMax, boolean guardsRemovals) {
         if (frameBytesMax > 0 && bytes > frameBytesMax) {
             String reason = "the request has " + bytes + " bytes, but http.frameBytesMax of the service allows "
                     + frameBytesMax;
-            return LocksException.invalid(operation, LocksException.MALFORMED, reason);
+            boolean writesStorage = operation.endsWith("ChannelMetadata") || operation.equals("commitLock");
+            int code = writesStorage ? LocksException.STORAGE_TOO_LARGE : LocksException.FAILED;
+            return LocksException.invalid(operation, code, reason);
         }
         boolean isRemoval = operation.equals("removeLock") || operation.equals("revokeLock");
         if (isRemoval && fields.containsKey("fencingToken") && !guardsRemovals) {

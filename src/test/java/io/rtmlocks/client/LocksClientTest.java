@@ -26,6 +26,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs share locks, events and storage of a real node. */
 class LocksClientTest {
@@ -294,5 +296,31 @@ class LocksClientTest {
                     .isInstanceOf(LocksException.class)
                     .hasMessageContaining(reason);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"revokeLock", "removeLock"})
+    void fencingToken_limitsARevocationOrRemovalToItsGrant(String operation) throws Exception {
+        Grant former = alice.acquire("c", "l", CREATE);
+        former.close();
+        Grant current = alice.acquire("c", "l", CREATE);
+        CompletableFuture<String> lost = new CompletableFuture<>();
+        current.onLost(lost::complete);
+
+        assertThatThrownBy(() -> bob.request(operation, former.fields()).join())
+                .hasCauseInstanceOf(LocksException.class);
+        assertThat(current.renew(null)).isTrue();
+
+        bob.request(operation, current.fields()).join();
+        assertThat(lost.get(60, TimeUnit.SECONDS)).isEqualTo(operation.equals("revokeLock") ? "REVOKED" : "REMOVED");
+    }
+
+    @Test
+    void writeAboveTheFrameLimit_failsLikeOneAboveTheStorageLimit() {
+        for (int length : List.of(20_000, 70_000)) {
+            assertThatThrownBy(() -> alice.storage("c").write(Map.of("k", "x".repeat(length))))
+                    .isInstanceOfSatisfying(
+                            LocksException.class, e -> assertThat(e.code()).isEqualTo(-12012));
+        }
     }
 }

@@ -240,8 +240,8 @@ final class SimulatedProgram {
 
     private void actRarely(String lock) {
         switch (random.nextInt(world.rarity)) {
-            case 0 -> request("revokeLock", Map.of("channel", CHANNEL, "lockName", lock));
-            case 1 -> request("removeLock", Map.of("channel", CHANNEL, "lockName", lock));
+            case 0 -> request("revokeLock", targetOfRemoval(lock));
+            case 1 -> request("removeLock", targetOfRemoval(lock));
             case 5 -> withAny(grants, grant -> track("commit", grant.commitAsync(Map.of(), oneIn(2))));
             case 2, 3 ->
                 request(
@@ -258,6 +258,19 @@ final class SimulatedProgram {
             case 4 -> close(lock);
             default -> {}
         }
+    }
+
+    /** May be guarded by the token of any grant, which need not be current or of this lock. */
+    private Map<String, Object> targetOfRemoval(String lock) {
+        return grants.isEmpty() || !oneIn(3)
+                ? Map.of("channel", CHANNEL, "lockName", lock)
+                : Map.of(
+                        "channel",
+                        CHANNEL,
+                        "lockName",
+                        lock,
+                        "fencingToken",
+                        pick(grants).token());
     }
 
     private void acquire(String lock) {
