@@ -29,6 +29,21 @@ for (const [name, react] of Object.entries(REACTIONS))
     );
 
 test(
+  "loginInALinkStateListener_ofAPageThatIsLeft_waitsUntilThePageIsBack",
+  inWorld(async (world) => {
+    const page = await world.page();
+    const rtm = await page.loggedIn();
+    rtm.addEventListener("linkState", () => rtm.login());
+    page.fire("pagehide", { persisted: true });
+    await turn();
+    assert.equal(world.server.connections.length, 1);
+    page.fire("pageshow", { persisted: true });
+    await turn();
+    assert.equal(world.server.connections.length, 2);
+  }),
+);
+
+test(
   "reconnectOfTheTestService_needsNoClock_afterFailedLogins",
   inMemory(async ({ service, alice }) => {
     await service.disconnect("alice");

@@ -177,6 +177,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
 
   return {
     listenLast,
+    isHidden: () => state === "HIDDEN",
     // A timer may read a grant, log in or log out before the `resume` event arrives.
     isAdopted,
     thaw,

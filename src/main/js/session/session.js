@@ -460,7 +460,8 @@ export function createSession(options, emit) {
     const { promise } = (loginWait ??= deferred());
     loginWait.timer ??= startTimer(onLoginTimeout, connectTimeoutMs, connection.isOff());
     lifecycle.enter(!!shown);
-    connection.openSoon();
+    // The session of a page that the user has left belongs to the next page. If the user comes back, the client connects by itself.
+    if (connection.isOff() || !lifecycle.isHidden()) connection.openSoon();
     return promise;
   }
 
