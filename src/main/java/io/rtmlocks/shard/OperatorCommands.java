@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -14,12 +15,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Executes each request of an operator as an ordinary command in a temporary session, so subscribers get the same events as for a client's
- * request. Confined to the shard's context.
+ * Executes each request of an operator as a {@link Call}, so subscribers get the same events as for a client's request, and no session stays
+ * behind. Confined to the shard's context.
  */
 final class OperatorCommands {
 
-    /** The user of these sessions. No client can have this name: {@code NameRules} reserves it. */
+    /** The user of these calls. No client can have this name: {@code NameRules} reserves it. */
     static final String USER = "_admin";
 
     private final Map<String, Promise<Reply>> pendingReplies = new HashMap<>();
@@ -32,10 +33,8 @@ final class OperatorCommands {
     Future<Reply> execute(String sessionId, Request request, Predicate<Command> append) {
         Promise<Reply> reply = Promise.promise();
         pendingReplies.put(sessionId, reply);
-        boolean isAccepted = append.test(new Command.SessionOnline(sessionId, 1, USER, ShardLeader.NO_GATEWAY))
-                && append.test(new Command.ClientRequest(new Caller(sessionId, 1, 1), request));
-        boolean unused = append.test(new Command.SessionLogout(sessionId, 1));
-        if (!isAccepted) {
+        Call call = new Call(USER, ShardLeader.NO_GATEWAY, Call.WITHOUT_KEY_MILLIS, 0);
+        if (!append.test(new Command.ClientRequest(new Caller(sessionId, 1, 1), request, call))) {
             pendingReplies.remove(sessionId);
             reply.fail("the shard is overloaded and nothing was changed: try again");
         }

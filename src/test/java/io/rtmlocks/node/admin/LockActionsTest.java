@@ -60,6 +60,13 @@ class LockActionsTest {
     }
 
     @Test
+    void operatorsAction_leavesNoSession() {
+        assertThat(post("remove", "maxFencingToken", 0).status()).isEqualTo(404);
+
+        assertThat(operator.get("shards").encode()).contains("\"sessions\":0").doesNotContain("\"sessions\":1");
+    }
+
+    @Test
     void removalOfALockThatWasFree_isRefusedWhileItHasAnOwner() {
         TestClient alice = node.login("alice");
         alice.callLock("setLock", "l");
