@@ -82,14 +82,11 @@ export const OPERATIONS = {
     const isOwner = locks.some((lock) => lock.ownerOf(session));
     if (!isOwner) checkMayOwn(waiter);
     if (!isOwner && request.mode === "shared") checkMayShare(waiter);
-    const lasting = create ? [] : locks.filter((lock) => !lock.isHeldByCaller(waiter));
-    if (!request.lockNames) lasting[0]?.makeLasting();
     if (isOwner) return waiter.grantAgain();
     const busy = waiter.firstUnavailable();
     const takesOverAtOnce = takeOver && !takeOver.noticeSeconds;
     if (busy) waiter.checkMove(takeOver);
     if (busy && !takesOverAtOnce) checkMayWait(waiter, busy);
-    for (const lock of lasting) lock.makeLasting();
     const added = locks.filter((lock) => !lock.exists);
     channel.add(added, locks);
     for (const lock of added) lock.publish("SET", { publisher: session.userId });

@@ -67,27 +67,11 @@ public record Rights(
     }
 
     /**
-     * Adds two restrictions to an acquire, for the shard to enforce. Other requests are returned unchanged.
-     *
-     * <p>First, the user may own or wait for only as many locks of the channel as the lowest matching {@code atMost} limit allows.
-     *
-     * <p>Second, without the right {@code set}, the acquire cannot make a temporary lock (one that is removed when unused) permanent.
-     * Otherwise the client could fill the channel, because a permanent lock counts towards the channel's limit until somebody removes it.
+     * Adds the lowest matching {@code atMost} limit to an acquire, for the shard to enforce. Other requests are returned unchanged.
      */
-    public Request limited(Request request) {
-        if (!(request instanceof Request.AcquireLock acquire)) {
-            return request;
-        }
-        boolean keepsTemporary = !isUnrestricted
-                && !acquire.newLock().create()
-                && !acquire.allLockNames().stream()
-                        .allMatch(name -> has(Right.SET, acquire.channel().name(), name));
-        return withLocksMax(keepsTemporary ? acquire.withKeepsTemporary(true) : acquire);
-    }
-
-    private Request withLocksMax(Request.AcquireLock request) {
-        if (locksMax.isEmpty()) {
-            return request;
+    public Request limited(Request any) {
+        if (locksMax.isEmpty() || !(any instanceof Request.AcquireLock request)) {
+            return any;
         }
         int smallest = locksMax.stream()
                 .filter(line -> line.channelPattern().matches(request.channel().name()))

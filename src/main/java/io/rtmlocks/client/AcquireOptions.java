@@ -244,7 +244,7 @@ public final class AcquireOptions {
     /**
      * The fields of the {@code acquireLock} request that renews a grant that was acquired with these options. If the grant has been lost
      * meanwhile, the service treats the renewal as a new acquire. The original options for creating the lock are therefore repeated, so
-     * that the request neither makes the lock permanent nor creates it with other settings, unless they {@linkplain #mayLiftLimit lack its
+     * that the request does not create the lock with other settings, unless they {@linkplain #mayLiftLimit lack its
      * limit}.
      */
     Map<String, Object> renewalFields(AcquireOptions terms) {

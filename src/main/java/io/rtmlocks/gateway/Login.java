@@ -451,7 +451,7 @@ final class Login implements PendingLogin {
     /**
      * Records a waiting acquire that began at another node, so that the client gets its reply even without repeating the request. If the
      * gateway resends it to a shard that has forgotten the wait, the shard treats it as a new request. The rebuilt request therefore
-     * carries the login token's limits, and does not make the lock permanent.
+     * carries the login token's limits.
      */
     private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
         QueuedRequest first = places.get(0);
@@ -462,7 +462,7 @@ final class Login implements PendingLogin {
                 places.size() == 1 ? List.of() : lockNames,
                 new GrantTerms(first.mode() == Mode.SHARED, 0, false, 0, 0, null),
                 new Request.WaitTerms(true, 0, false),
-                new Request.NewLock(false, 0, 0, true),
+                new Request.NewLock(false, 0, 0),
                 null);
         long nowNanos = gateway.meters().nowNanos();
         session.requests().addWaitFromElsewhere(first.requestId(), access.complete(acquire), nowNanos);

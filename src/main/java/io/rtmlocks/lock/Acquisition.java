@@ -140,8 +140,8 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel. A request without {@code create} also turns the temporary locks that it names into permanent ones,
-     * if the sender has the right to do so. Locks that the sender already holds stay temporary.
+     * Adds the new locks to the channel. An earlier release's request without {@code create} may also turn the temporary locks that it names
+     * into permanent ones, except those that the sender already holds.
      *
      * <p>For a single lock, both steps happen even if the lock is busy. For a list, they happen only when the request is granted or queued.
      *

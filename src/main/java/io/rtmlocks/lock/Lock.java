@@ -54,8 +54,7 @@ import org.jspecify.annotations.Nullable;
  * "grant next" means that the online waiter that has waited longest, if any, becomes the owner: reply, ACQUIRED, queue changed.
  * The waiters behind it follow as long as the lock has room. A lock has room if it is free, or is shared by fewer owners than it allows.
  * The end of a wait can also let the waiters behind it have the lock.
- * A temporary lock becomes permanent when a setLock without "temporary" names it, or an acquire that neither creates nor renews it.
- * In both cases, the caller must have the right "set".
+ * A temporary lock becomes permanent when a setLock without "temporary" names it.
  * EXPIRING behaves like OWNED in all rows that do not name it. It lasts for the ttl, or longer as {@link Sessions} says.
  * An acquire by the owner restarts the maximum hold time if the lock is renewable and no waiter is online: see {@link GrantTimers}.
  * A longer ttl applies at once, and a shorter one from the next grant.

@@ -164,11 +164,6 @@ public sealed interface Request {
             return new AcquireLock(channel, lockName, lockNames, terms, waiting, newLock, takeOver, max);
         }
 
-        public AcquireLock withKeepsTemporary(boolean keepsTemporary) {
-            NewLock changed = new NewLock(newLock.create, newLock.ttlSeconds, newLock.maxHolders, keepsTemporary);
-            return new AcquireLock(channel, lockName, lockNames, terms, waiting, changed, takeOver, locksMax);
-        }
-
         public AcquireLock withTerms(GrantTerms newTerms) {
             return new AcquireLock(channel, lockName, lockNames, newTerms, waiting, newLock, takeOver, locksMax);
         }
@@ -204,8 +199,8 @@ public sealed interface Request {
      * @param create whether to create it as a temporary lock
      * @param ttlSeconds the ttl of the new lock, 0 for the default
      * @param maxHolders how many sessions may share the new lock, 0 for no limit
-     * @param keepsTemporary whether an existing temporary lock stays temporary. A request without {@code create} normally makes the lock
-     *     permanent, but not if its sender lacks the right to do so
+     * @param keepsTemporary true in every request without {@code create}, except those of releases before 2.0, which could make a
+     *     temporary lock permanent. Logs still have them
      */
     record NewLock(
             boolean create,
@@ -214,7 +209,7 @@ public sealed interface Request {
             @Since(18) boolean keepsTemporary) {
 
         public NewLock(boolean create, long ttlSeconds, long maxHolders) {
-            this(create, ttlSeconds, maxHolders, false);
+            this(create, ttlSeconds, maxHolders, !create);
         }
     }
 

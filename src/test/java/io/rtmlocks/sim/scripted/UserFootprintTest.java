@@ -245,7 +245,7 @@ class UserFootprintTest {
     }
 
     @Test
-    void acquireWithoutCreate_makesALockPermanentOnlyWithTheRightSet() {
+    void acquireWithoutCreate_makesNoLockPermanent_evenWithTheRightSet() {
         cluster = SimulatedCluster.of(1, MisbehaviourScenario.settings());
         for (String right : List.of("create", "set")) {
             TestClient bob = cluster.connect(0);
@@ -262,8 +262,7 @@ class UserFootprintTest {
         TestClient alice = cluster.connect(0);
         alice.callSuccessfully("login", "userId", "alice", "token", tokenOf("alice", List.of("c=get")));
         assertThat(alice.callSuccessfully("getLock", "channel", "c").getJsonArray("locks"))
-                .extracting(lock -> ((JsonObject) lock).getString("lockName"))
-                .containsExactly("set");
+                .isEmpty();
     }
 
     /** The gateway knows such a wait only from the shard's report, and sends it again if the shard has forgotten the session. */
