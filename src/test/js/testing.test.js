@@ -226,7 +226,7 @@ test("settings_areThoseOfANode", withService({ settings: { "limits.waitersPerLoc
   const [alice, bob] = await Promise.all([service.login("alice"), service.login("bob")]);
   await alice.lock.acquireLock(SEAT);
   await assert.rejects(bob.lock.acquireLock({ ...SEAT, retry: true }), ({ detail }) => detail.cause === "QUEUE_FULL");
-  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), /unknown setting waitersPerLock; expected one of limits/);
+  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), /unknown setting waitersPerLock; expected one of .*limits.waitersPerLock/);
 }));
 
 test("advance_withoutFakeTimers_saysWhatToDo", withService({}, async (service) => {
