@@ -82,9 +82,8 @@ class RefusedCallsTest {
         CompletableFuture<Void> commit = grant.commitAsync(Map.of("k", "€".repeat(400)), false);
 
         node.expect("releaseLock");
-        assertThat(failureOf(commit))
-                .hasMessageContaining("http.frameBytesMax")
-                .matches(e -> !((LocksException) e).isRetryable());
+        assertThat(failureOf(commit)).hasMessageContaining("http.frameBytesMax");
+        assertThat(failureOf(commit).isRetryable()).isFalse();
     }
 
     @ParameterizedTest
