@@ -661,6 +661,7 @@ components:
         waiters: {$ref: "#/components/schemas/Count"}
         profile: {$ref: "#/components/schemas/Profile"}
         key: {type: string}
+        maxHolders: {type: integer, minimum: 1, description: "With the cause REMOVED, the limit that the lock had."}
 
   messages:
     login:
@@ -2375,6 +2376,7 @@ components:
           cause: {enum: [REVOKED, OFFLINE, REMOVED, MAX_HOLD, DEADLINE]}
           revokedBy: {type: string, description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave."}
           reason: {type: string, description: "Why the lock was revoked, if a reason was given."}
+          maxHolders: {type: integer, minimum: 1, description: "With the cause REMOVED, the limit that the lock had."}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: lockLost

@@ -649,6 +649,8 @@ export interface LockLostEvent extends SessionLockEvent, Revocation {
   type: "LOCK_LOST";
   /** Why the lock was lost. */
   cause: LockLostCause;
+  /** With the cause `REMOVED`, the limit that the lock had. */
+  maxHolders?: number;
 }
 
 /**
@@ -1109,8 +1111,7 @@ export interface LockApi {
    * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. With `fencingToken`, the call
    * rejects with -14006 unless that is the token of a current grant, or of a free lock's latest grant. Waiters are refused with -14008.
    *
-   * Handles and `keepLock` then create the lock again. Those in shared mode stop instead if that would lift the lock's `maxHolders`, or if
-   * they state no limit and lack the right `get` to find out the lock's.
+   * Handles and `keepLock` then create the lock again. They stop instead if that would lift the lock's `maxHolders`.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */

@@ -129,10 +129,14 @@ for (const [way, keep] of Object.entries({ handle: lockHandle, keepLock: (rtm, l
     );
 
 test(
-  "removal_stopsASharedHandle_thatCouldNotReadTheLimit",
-  inMemory(async (world) => {
-    const keep = (rtm) => (world.service.refuseNext("getLock", -14010), lockHandle(rtm, SHARED));
-    assert.equal(await holdersAfterRemoval(world, 2, keep), 0);
+  "removal_stopsAnExclusiveHandle_evenIfTheLimitWasSetAfterItsGrant",
+  inMemory(async ({ advance, alice, bob, look }) => {
+    const handle = lockHandle(alice, DOC);
+    await handle.acquire();
+    await bob.lock.setLock({ ...DOC, maxHolders: 2, ifExists: "update" });
+    await bob.lock.removeLock(DOC);
+    await advance(5000);
+    assert.deepEqual([handle.status, await look()], ["idle", undefined]);
   }),
 );
 

@@ -4,12 +4,12 @@
  * acquire-replies.js turns a successful reply into a grant.
  * @format
  */
-import { channelRefOf, lockRefOf } from "../base/lock-ref.js";
+import { lockRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
 import { acquireFieldsOf } from "./claim-options.js";
 import { isAsking, isShared } from "./claim.js";
 /** @import { AcquireReply } from "../base/internal.js" */
-/** @import { LockListReply, RtmError } from "../rtm-locks.js" */
+/** @import { RtmError } from "../rtm-locks.js" */
 /** @import { Request } from "../transport/requests.js" */
 /** @import { JointGrant } from "./acquire-replies.js" */
 /** @import { AskingClaim, Claim } from "./claim.js" */
@@ -63,21 +63,6 @@ export function createAcquireRequests(
     });
   }
 
-  /**
-   * Finds out the lock's `maxHolders`, which neither a grant nor the news of a removal states.
-   * @param {Claim} claim
-   */
-  function askForLimit(claim) {
-    const [ref] = claim.request.refs;
-    /** @param {LockListReply} reply */
-    const onReply = ({ locks }) => {
-      const lock = locks.find(({ lockName }) => lockName === ref.lockName);
-      machine.onLimit(claim, (lock ?? claim).maxHolders ?? 0);
-    };
-    const fields = { ...channelRefOf(ref), only: ref.lockName };
-    start("getLock", fields, { onReply, mayLackRight: true }).promise.catch(ignore);
-  }
-
   return {
     /** @param {Claim} claim */
     idOf: (claim) => acquires.get(claim)?.id,
@@ -88,7 +73,7 @@ export function createAcquireRequests(
      * @param {number} timeoutMs
      */
     send(claim, timeoutMs) {
-      const { message, withTicket, lockNames, create } = claim.request.options;
+      const { message, withTicket, lockNames } = claim.request.options;
       /** @param {JointGrant} grant */
       const onSuccess = (grant) => {
         if (isAsking(claim)) loop.input(onGrant)(claim, grant);
@@ -105,7 +90,6 @@ export function createAcquireRequests(
 
         const wantsTicket = withTicket && !isShared(claim) && !lockNames;
         if (wantsTicket) acquire.firstTicket = proofs.askBehind(acquire);
-        if (create && claim.policy.isStanding && isShared(claim)) askForLimit(claim);
         if (message) {
           start("askForLock", { ...lockRefOf(acquire.fields), message }).promise.catch(ignore);
         }

@@ -57,23 +57,12 @@ const canRecreate = (claim, error) =>
   error.errorCode === NO_SUCH_LOCK && waits(claim) && claim.request.options.create;
 
 /**
- * Whether the claim's acquire would create its lock with room for more holders than it has had.
+ * Whether the claim's acquire would create its removed lock with room for more holders than before.
  * @param {Claim} claim
  */
-function wouldLiftLimit({ maxHolders, request }) {
-  const ownLimit = request.options.maxHolders || Infinity;
-  return ownLimit > (maxHolders || Infinity);
-}
-
-/**
- * Whether the removal of its lock ends a standing claim. If the claim could not find out whether
- * the lock had a limit, it assumes so.
- * @param {Claim} claim
- */
-function endsAtRemoval(claim) {
-  const { create, maxHolders } = claim.request.options;
-  const mayHaveHadLimit = isShared(claim) && claim.maxHolders === undefined;
-  return !!create && (wouldLiftLimit(claim) || (mayHaveHadLimit && !maxHolders));
+function wouldLiftLimit({ removedLimit = Infinity, request }) {
+  const { create, maxHolders } = request.options;
+  return !!create && (maxHolders || Infinity) > removedLimit;
 }
 
 /**
@@ -148,11 +137,11 @@ export const STANDING = {
   afterLoss(claim, cause) {
     const isTimeUp = cause === "DEADLINE" || (cause === "MAX_HOLD" && claim.state.isFinal);
     if (isTimeUp || !waits(claim)) return "END";
-    if (cause === "REMOVED" && endsAtRemoval(claim)) return "END";
+    if (cause === "REMOVED" && wouldLiftLimit(claim)) return "END";
     return MAY_STILL_OWN.includes(cause) ? "RETRY" : "PAUSE";
   },
   afterRefusal(claim, error) {
-    if (canRecreate(claim, error)) return endsAtRemoval(claim) ? "END" : "RETRY";
+    if (canRecreate(claim, error)) return wouldLiftLimit(claim) ? "END" : "RETRY";
     const isRetryable = error.retryable && !FINAL_CAUSES.includes(causeOf(error));
     const isTemporary = isRetryable || isAlreadyWaiting(error);
     return isTemporary && waits(claim) ? "PAUSE" : "END";

@@ -77,7 +77,7 @@ import { coalescingKeyOf } from "./claim-options.js";
  * @property {PendingChange} [pendingChange]
  * @property {number} [lastToken] the fencing token with which it was last granted; `Infinity` for
  *   several locks, which have no common token
- * @property {number} [maxHolders] the limit of its shared lock, or 0, once the service has told it
+ * @property {number} [removedLimit] the `maxHolders` that its lock had when it was removed
  * @property {boolean} [isBorrowing] it uses the grant of `keepLock` or a handle, or is about to
  * @property {boolean} [isYielding] it has stopped sharing the lock, to let other clients go first
  * @property {boolean} [lacksChangeWait] the service is too old to change its wait

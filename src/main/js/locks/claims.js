@@ -187,6 +187,7 @@ export function createClaims(parts) {
     // Events from the session
 
     releaseUnclaimed: input(machine.onUnclaimedGrant),
+    onRemoved: input(machine.onRemoved),
     onGone: input(machine.onGone),
     onAuthorized: input(machine.onAuthorized),
     onNewSession: input(machine.onNewSession),

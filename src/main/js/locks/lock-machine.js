@@ -208,6 +208,16 @@ export function createLockMachine() {
     end(claim, new LockLostError({ cause: "DEADLINE" }));
   }
 
+  /**
+   * Notes the limit of a removed lock, if the news states one.
+   * @param {LockRef} ref
+   * @param {{ cause?: string, maxHolders?: unknown }} news a loss, or the detail of a refusal
+   */
+  function onRemoved(ref, { maxHolders }) {
+    if (typeof maxHolders !== "number") return;
+    for (const claim of table.open(ref).claims) claim.removedLimit = maxHolders;
+  }
+
   /** @param {Claim} claim */
   function yieldToOtherClients(claim) {
     claim.locks[0].isLeftToApp = false;
@@ -423,6 +433,7 @@ export function createLockMachine() {
     /** @param {AskingClaim} claim @param {RtmError} error */
     onRefusal(claim, error) {
       const { wait, sent, originalTakeOver } = claim.state;
+      if (!isList(claim)) onRemoved(claim.request.refs[0], error.detail ?? {});
       const isOwnCancellation = wait === "CANCELLING" && causeOf(error) === "CANCELLED";
       if (isOwnCancellation) return isList(claim) ? queueLast(claim) : queue(claim);
 
@@ -443,10 +454,7 @@ export function createLockMachine() {
       fail(claim, error);
     },
 
-    /** @param {Claim} claim @param {number} maxHolders the limit of its lock, or 0 */
-    onLimit(claim, maxHolders) {
-      claim.maxHolders = maxHolders;
-    },
+    onRemoved,
 
     /** The service has found the claim's waiting acquire in a deadlock. @param {Claim} claim */
     onDeadlock(claim) {

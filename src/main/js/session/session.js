@@ -415,6 +415,7 @@ export function createSession(options, emit) {
   const onEvent = (message) => {
     const { type, requestId, nodes } = message;
     if (type === "LOCK_LOST") {
+      if (message.cause === "REMOVED") claims.onRemoved(message, message);
       grants.onLost(message);
       claims.onGone(message);
     }

@@ -35,12 +35,13 @@ const remove = (lock, session, reply) => {
   const [owner] = owners;
   channel.remove(lock);
   lock.removal?.cancel();
+  const limit = lock.maxHolders ? { maxHolders: lock.maxHolders } : {};
   for (const each of owners) {
-    each.sendLoss("REMOVED");
+    each.sendLoss("REMOVED", limit);
     lock.removeOwner(each);
   }
   reply?.();
-  const refusal = new Refusal(-14008, `the lock was removed by '${session.userId}'`, { cause: "REMOVED" }, lock.ref.lockName);
+  const refusal = new Refusal(-14008, `the lock was removed by '${session.userId}'`, { cause: "REMOVED", ...limit }, lock.ref.lockName);
   for (const waiter of waiters) {
     waiter.dequeue();
     waiter.session.refuse(waiter.request, refusal);

@@ -52,8 +52,8 @@ export class Owner {
     return { event: "session", type, ...this.lock.ref, fencingToken: this.token, ...fields };
   }
 
-  sendLoss(/** @type {string} */ cause, revocation = {}) {
-    if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...revocation, timestamp: this.service.now }));
+  sendLoss(/** @type {string} */ cause, details = {}) {
+    if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...details, timestamp: this.service.now }));
   }
 
   /**

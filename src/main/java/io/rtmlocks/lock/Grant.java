@@ -202,8 +202,16 @@ final class Grant {
     void sendLoss(LockEvent.Cause cause, ApplyContext context) {
         if (!isKept()) {
             long utcMillis = context.moment.utcMillis();
+            long maxHolders = cause == LockEvent.Cause.REMOVED ? lock.removedMaxHolders(context) : 0;
             session.sendLoss(
-                    new Effect.Loss(lock.channelKey(), lock.name(), fencingToken, cause, utcMillis, context.revocation),
+                    new Effect.Loss(
+                            lock.channelKey(),
+                            lock.name(),
+                            fencingToken,
+                            cause,
+                            utcMillis,
+                            context.revocation,
+                            maxHolders),
                     context);
         }
     }

@@ -238,6 +238,11 @@ final class Lock implements Deadline.Subject {
         context.channels.update(channel, context.limits);
     }
 
+    /** The limit that the news of this lock's removal states. */
+    long removedMaxHolders(ApplyContext context) {
+        return context.knows(FormatVersion.REMOVED_LIMITS) ? limits.maxHolders() : 0;
+    }
+
     /** Ends a grant whose ttl, keep period or maximum hold time has run out. */
     void expire(Grant grant, LockEvent.Cause cause, ApplyContext context) {
         grant.sendLoss(cause, context);

@@ -14,8 +14,9 @@ final class Rejections {
 
     private Rejections() {}
 
-    static Rejection removedBy(Session session) {
-        return Rejection.of(Kind.NO_SUCH_LOCK, Cause.REMOVED, "the lock was removed by '" + session.userId + "'");
+    static Rejection removedBy(Session session, long maxHolders) {
+        String reason = "the lock was removed by '" + session.userId + "'";
+        return new Rejection(Kind.NO_SUCH_LOCK, reason, new Detail(Cause.REMOVED, null, null, "", maxHolders));
     }
 
     static Rejection tooManyLocks(Channel channel, TableLimits limits) {

@@ -276,7 +276,7 @@ final class Waiter {
     /** Ends the wait because a session has removed one of its locks. Its other locks may now go to the waiters behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
-        context.reply(this, rejected(removed, Rejections.removedBy(remover)));
+        context.reply(this, rejected(removed, Rejections.removedBy(remover, removed.removedMaxHolders(context))));
         for (Lock each : locks) {
             if (each != removed) {
                 each.queueChanged(context);

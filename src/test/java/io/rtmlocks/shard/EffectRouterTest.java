@@ -31,7 +31,7 @@ class EffectRouterTest {
     private static final int GATEWAYS = 3;
     private static final long STREAM = 7;
     private static final Effect LOCK_LOST =
-            new Effect.LockLost("g0", "s", new Effect.Loss(CHANNEL, "l", 1, LockEvent.Cause.REVOKED, 1, null));
+            new Effect.LockLost("g0", "s", new Effect.Loss(CHANNEL, "l", 1, LockEvent.Cause.REVOKED, 1, null, 0));
     private static final Effect STORAGE_EVENT =
             new Effect.StorageEventPublished(new StorageEvent(false, CHANNEL, 1, Map.of(), "u", 1));
 

@@ -62,7 +62,7 @@ final class SendWindow {
     /** The first heartbeat is sent before more than this is unread, so that queued data hardly distorts the measured round-trip time. */
     private static final int FIRST_HEARTBEAT_BYTES = 8 * 1024;
 
-    /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or after a part of the window. */
+    /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or a part of the window. */
     private static final int HEARTBEAT_GAP_MILLIS = 200;
 
     private static final int HEARTBEATS_PER_WINDOW = 4;

@@ -352,6 +352,7 @@ public sealed interface Effect {
      * Describes how an owner has lost a lock without releasing it.
      *
      * @param revocation null if the lock was not revoked
+     * @param maxHolders the limit that a removed lock had, so that no client creates it again without; otherwise 0
      */
     record Loss(
             ChannelKey channel,
@@ -359,7 +360,8 @@ public sealed interface Effect {
             long fencingToken,
             LockEvent.Cause cause,
             long utcMillis,
-            @Nullable Revocation revocation)
+            @Nullable Revocation revocation,
+            @Since(22) long maxHolders)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -367,6 +369,7 @@ public sealed interface Effect {
             out.fieldsOf(new GrantRef(channel, lockName, fencingToken))
                     .text("cause", cause.name())
                     .fieldsOf(revocation)
+                    .optionalNumber("maxHolders", maxHolders)
                     .number("timestamp", utcMillis);
         }
     }

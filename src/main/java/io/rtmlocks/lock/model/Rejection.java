@@ -80,15 +80,18 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
      * Details for programs; fields that do not apply are left out.
      *
      * @param leaseId the id of a lease that has lost some of its locks but still has others; otherwise empty
+     * @param maxHolders the limit that a removed lock had; otherwise 0
      */
     public record Detail(
             @Nullable Cause cause,
             @Nullable CurrentOwner currentOwner,
             @Nullable String key,
-            @Since(16) String leaseId) implements Described {
+            @Since(16) String leaseId,
+            @Since(22) long maxHolders)
+            implements Described {
 
         public Detail(@Nullable Cause cause, @Nullable CurrentOwner currentOwner, @Nullable String key) {
-            this(cause, currentOwner, key, "");
+            this(cause, currentOwner, key, "", 0);
         }
 
         @Override
@@ -100,7 +103,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             if (key != null) {
                 out.text("key", key);
             }
-            out.optionalText("id", leaseId);
+            out.optionalText("id", leaseId).optionalNumber("maxHolders", maxHolders);
         }
     }
 
@@ -163,7 +166,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     private static Rejection leaseGone(String reason, String heldId) {
-        return new Rejection(Kind.NOT_OWNER, reason, heldId.isEmpty() ? null : new Detail(null, null, null, heldId));
+        return new Rejection(Kind.NOT_OWNER, reason, heldId.isEmpty() ? null : new Detail(null, null, null, heldId, 0));
     }
 
     public static Rejection leaseCommitted() {

@@ -102,7 +102,8 @@ final class EventRules {
                 holder.fencingToken,
                 cause,
                 model.moment.utcMillis(),
-                cause == LockEvent.Cause.REVOKED ? revocation(holder.lock) : null);
+                cause == LockEvent.Cause.REVOKED ? revocation(holder.lock) : null,
+                cause == LockEvent.Cause.REMOVED ? holder.lock.maxHolders : 0);
         oracle.replies.sendOrKeep(session, new Effect.LockLost(session.gateway, session.id, loss));
         if (session.online) {
             session.addSentLoss(loss);

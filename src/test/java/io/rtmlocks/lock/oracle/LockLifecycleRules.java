@@ -203,15 +203,9 @@ final class LockLifecycleRules {
         reply.run();
         for (ModelWaiter waiter : queue) {
             oracle.waiting.removeWaiter(waiter);
-            oracle.replies.reply(
-                    waiter,
-                    ReplyRules.rejectedReply(
-                            Operation.ACQUIRE_LOCK,
-                            lock.channel,
-                            lock.name,
-                            Rejection.Kind.NO_SUCH_LOCK,
-                            Rejection.Cause.REMOVED,
-                            null));
+            Rejection.Detail detail = new Rejection.Detail(Rejection.Cause.REMOVED, null, null, "", lock.maxHolders);
+            Rejection removed = new Rejection(Rejection.Kind.NO_SUCH_LOCK, "", detail);
+            oracle.replies.reply(waiter, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channel, lock.name, removed));
             for (ModelLock other : waiter.locks()) {
                 if (other != lock) {
                     oracle.events.queueChanged(other);
