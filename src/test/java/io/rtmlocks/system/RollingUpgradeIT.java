@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.harness.TestSize;
+import io.rtmlocks.node.admin.AdminClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -67,6 +69,7 @@ class RollingUpgradeIT {
                 for (int other = 0; other < cluster.size(); other++) {
                     useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
                 }
+                administer(cluster, node);
             }
             for (Map.Entry<String, Long> held : tokens.entrySet()) {
                 alice.callSuccessfully(
@@ -120,6 +123,27 @@ class RollingUpgradeIT {
         client.callSuccessfully("revokeLock", "channel", channel, "lockName", "l");
         client.callSuccessfully("removeLock", "channel", channel, "lockName", "l");
         client.callSuccessfully("unsubscribe", "channel", channel);
+    }
+
+    /** The requests of the admin page at an upgraded node. The channels are in shards that nodes of either release may lead. */
+    private static void administer(ProcessCluster cluster, int node) {
+        AdminClient operator = new AdminClient(
+                cluster.managementPort(node), "Authorization", "Bearer " + TestSettings.MANAGEMENT_TOKEN);
+        TestClient owner = cluster.login(node, "owner" + node);
+        await().atMost(2, TimeUnit.MINUTES)
+                .until(() -> operator.get("attention").getBoolean("complete"));
+        for (int i = 0; i < CHANNELS; i++) {
+            String channel = "administered" + node + "-" + i;
+            String lock = "locks/MESSAGE/" + channel + "/l";
+            long token = acquire(owner, channel);
+            assertThat(operator.get("locks?find=" + channel).getJsonArray("locks"))
+                    .isNotEmpty();
+            operator.post(lock + "/revoke", JsonObject.of("fencingToken", token));
+            operator.post(lock + "/remove", JsonObject.of("maxFencingToken", acquire(owner, channel)));
+        }
+        assertThat(operator.post("users/owner" + node + "/sign-out", new JsonObject())
+                        .getBoolean("known"))
+                .isTrue();
     }
 
     private static long acquire(TestClient client, String channel) {
