@@ -51,3 +51,13 @@
   step: remove `closedLost`
   differences:
     - BarTextName has changed from *
+
+- check: sdk-listings
+  step: "`load` must return a `value`"
+  differences:
+    - "js.DocumentedAppTest ownLock_movesFromTheOtherTab_afterItsLastSave() failed: *touch does not save anything*"
+
+- check: sdk-listings
+  step: Leave the option out where you want no guard
+  differences:
+    - "js.DocumentedAppTest document_isEditableOnlyForItsOwner() failed: *'fencingToken' is undefined*"
