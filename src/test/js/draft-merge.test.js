@@ -2,7 +2,7 @@
 /** A draft is merged with a later change, and loses no word of either unless the user is asked. @format */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { differencesOf, mergeDraft } from "../../main/js/bar/draft-merge.js";
+import { differencesOf, mergeDraft } from "../../main/js/elements/draft-merge.js";
 import { offerDrafts } from "../../main/js/bar/draft-offers.js";
 import { diffArrays } from "../../main/js/dist/diff.min.mjs";
 import { restoredField } from "../../main/js/elements/field-merge.js";

@@ -4,23 +4,11 @@
  * @format
  */
 import { safely } from "../base/events.js";
+import { textOfHtml } from "../elements/dom.js";
 /** @import { BarOptions, DraftFormat, FieldOptions } from "../bar.js" */
 /** @import { Line } from "../elements/view.js" */
 
 /** @typedef {{ fields?: BarOptions["fields"], say: (line: Line) => string }} Wording */
-
-const BLOCKS = "p, div, br, hr, li, dt, dd, th, td, h1, h2, h3, h4, h5, h6, pre, blockquote, figcaption, summary";
-
-/** A document from `DOMParser` runs no scripts and loads nothing. @param {string} html */
-export function textOfHtml(html) {
-  const { body } = new DOMParser().parseFromString(html, "text/html");
-  for (const image of body.querySelectorAll("img")) image.replaceWith(image.alt);
-  for (const block of body.querySelectorAll(BLOCKS)) {
-    block.before("\n");
-    block.after("\n");
-  }
-  return `${body.textContent}`.replace(/\n\s*\n/g, "\n").trim();
-}
 
 /** @param {string} name @param {BarOptions["fields"]} fields @returns {FieldOptions & { label: string }} */
 export function optionsOfField(name, fields) {

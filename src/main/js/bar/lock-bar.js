@@ -5,11 +5,11 @@ import { identityOf } from "../base/values.js";
 import { createBar } from "../elements/bar.js";
 import { fillIn } from "../elements/texts.js";
 import { nextWaiter } from "../elements/view.js";
-import { lazyLibrary } from "./draft-merge.js";
+import { lazyLibrary } from "../elements/draft-merge.js";
 import { offerDrafts } from "./draft-offers.js";
 import { guardPage } from "./page-guard.js";
 import { TEXTS } from "./texts.js";
-import { createUndoStack } from "./undo.js";
+import { createUndoStack } from "../elements/undo.js";
 import { handleView } from "./view.js";
 /** @import { BarOptions } from "../bar.js" */
 /** @import { Action, Line } from "../elements/view.js" */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates the elements of the status bar and of the list of drafts.
+ * Creates the elements of the status bar and of the list of drafts, and reads the text of HTML.
  * @format
  */
 import { kebabCase } from "./texts.js";
@@ -22,4 +22,17 @@ export function createButton(name, onClick) {
   const button = create("button", { type: "button", part: `button ${kebabCase(name)}` });
   button.addEventListener("click", ({ detail }) => detail < 2 && onClick());
   return button;
+}
+
+const BLOCKS = "p, div, br, hr, li, dt, dd, th, td, h1, h2, h3, h4, h5, h6, pre, blockquote, figcaption, summary";
+
+/** A document from `DOMParser` runs no scripts and loads nothing. @param {string} html */
+export function textOfHtml(html) {
+  const { body } = new DOMParser().parseFromString(html, "text/html");
+  for (const image of body.querySelectorAll("img")) image.replaceWith(image.alt);
+  for (const block of body.querySelectorAll(BLOCKS)) {
+    block.before("\n");
+    block.after("\n");
+  }
+  return `${body.textContent}`.replace(/\n\s*\n/g, "\n").trim();
 }

@@ -4,9 +4,9 @@
  * a handle. Any other value can only be replaced as a whole, because a mixture of two may be invalid.
  * @format
  */
-import { differencesOf, mergeDraft } from "../bar/draft-merge.js";
-import { textOfHtml } from "../bar/draft-text.js";
-/** @import { Diff, Difference } from "../bar/draft-merge.js" */
+import { differencesOf, mergeDraft } from "./draft-merge.js";
+import { textOfHtml } from "./dom.js";
+/** @import { Diff, Difference } from "./draft-merge.js" */
 /** @import { Edit, Reading } from "./ledger.js" */
 
 /** @typedef {{ value: unknown, differences?: Difference[] }} Restored it has `differences` if it would undo a later change */

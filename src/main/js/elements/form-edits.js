@@ -9,7 +9,7 @@ import { defaultsOf, formOf, isCovered, wasChangedByUser } from "./fields.js";
 import { idOf } from "./ledger.js";
 import { ownAttributeOf } from "./read-only.js";
 import { changedValues } from "./rendering.js";
-/** @import { Tools } from "../bar/draft-offers.js" */
+/** @import { Library } from "./draft-merge.js" */
 /** @import { Offer } from "./draft-list.js" */
 /** @import { Cause, Ledger, Reading, Verdict } from "./ledger.js" */
 /** @import { Part } from "./parts.js" */
@@ -69,7 +69,7 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
 
   /**
    * The ways to restore a draft.
-   * @param {Verdict} verdict @param {UserActions} actions @param {Tools["library"]} library
+   * @param {Verdict} verdict @param {UserActions} actions @param {Library} library
    * @returns {Partial<Offer>}
    */
   const waysToRestore = ({ draft, field, canUse }, actions, library) => {
@@ -179,7 +179,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       }
     },
 
-    /** @param {UserActions} actions @param {boolean} acceptsInput @param {Omit<Tools, "say">} tools @returns {Offer[]} */
+    /**
+     * @param {UserActions} actions @param {boolean} acceptsInput
+     * @param {{ library: Library, onDiscard: (undo: () => void) => void }} tools @returns {Offer[]}
+     */
     offers: (actions, acceptsInput, { library, onDiscard }) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
       const { draft, hasChanged, isUnsaved, mayBeSaved } = verdict;
       const discard = () => {

@@ -3,8 +3,8 @@
  * The `<rtm-lock>` element. Every change of the lock or the form calls `render`, which computes the view with pure modules such as view.js
  * and freshness.js, and updates the DOM.
  */
-import { lazyLibrary } from "../bar/draft-merge.js";
-import { createUndoStack } from "../bar/undo.js";
+import { lazyLibrary } from "./draft-merge.js";
+import { createUndoStack } from "./undo.js";
 import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { freshTicket } from "../handle/tickets.js";

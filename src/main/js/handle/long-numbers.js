@@ -5,8 +5,14 @@
  * then not be told from another one. A save writes both as they were stored.
  * @format
  */
-const STRING = /"[^"\\]*(?:\\.[^"\\]*)*"/.source;
-const SCALAR = `${STRING}|-?\\d[\\d.eE+-]*`;
+import {
+  SCALAR,
+  STRING,
+  isLargeInteger,
+  isRounded,
+  significantDigits,
+} from "../base/json-numbers.js";
+
 /** A key with its value, if that is a string or a number, or such a value in a list. */
 const FIELD = new RegExp(`(${STRING})\\s*:\\s*(${SCALAR})?|(${SCALAR})`, "g");
 const MAY_BE_ROUNDED = /[\d.]{16}|\d[eE][+-]?\d{3}/;
@@ -28,21 +34,6 @@ const mapScalars = (text, convert) =>
     const token = value ?? item;
     return token ? all.slice(0, -token.length) + convert(key, token) : all;
   });
-
-/** @param {string} number */
-const significantDigits = (number) => number.replace(/[eE].*|[-.]/g, "").replace(/^0+|0+$/g, "");
-
-/** @param {string} token */
-const isLargeInteger = (token) => /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token));
-
-/** @param {string} token */
-const isRounded = (token) => significantDigits(token) !== significantDigits(`${Number(token)}`);
-
-/** Whether `JSON.parse` may round a number of this JSON. @param {string} text */
-export const hasLongNumber = (text) =>
-  [...text.matchAll(new RegExp(SCALAR, "g"))].some(
-    ([token]) => !token.startsWith('"') && (isLargeInteger(token) || isRounded(token)),
-  );
 
 /**
  * The different numbers that JavaScript would read alike, by their key and that reading.

@@ -4,7 +4,7 @@
  * succeeds only if that row is still the stored one.
  * @format
  */
-import { hasLongNumber } from "../handle/long-numbers.js";
+import { hasLongNumber } from "../base/json-numbers.js";
 import { refuseUnknown, requireName } from "./arguments.js";
 import { VerificationError } from "./verification-error.js";
 /** @import { Backend, DocumentRoute, DocumentRouteOptions, DocumentRow } from "../server.js" */
