@@ -349,13 +349,11 @@ test("sharedLock_ofTwoKeepLocks_isWaitedForOnce_andReleasedByTheLast", inWorld(a
   const { rtm, end } = await keeping(world, { lock: { mode: "shared" } });
   await world.last.welcome();
   const wait = world.last.expect("acquireLock");
-  world.last.expect("getLock", { only: "l" });
   const endSecond = rtm.lock.keepLock({ ...LOCK, mode: "shared" }, () => {});
   await turn();
   world.last.expectNothing();
   await world.last.grant(wait, 7);
   await world.last.grant(world.last.expect("acquireLock", { renew: false }), 7);
-  world.last.expect("getLock", { only: "l" });
   end();
   world.last.expectNothing();
   endSecond();

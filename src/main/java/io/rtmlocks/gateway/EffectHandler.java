@@ -15,6 +15,8 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockRef;
+import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.FrameWriter;
@@ -102,10 +104,14 @@ record EffectHandler(
         } else if (effect instanceof Effect.LockEnding ending) {
             subscriptions.beforeReply(session, ending.channel());
             session.delivery().sendEnding(ending);
+        } else if (effect instanceof Effect.LockWanted wanted) {
+            sendUpdate(session, wanted.channel(), wanted.queue().lockName(), wanted);
         } else if (effect instanceof Effect.SessionEvent event) {
-            sendEvent(session, event.channel(), event);
+            subscriptions.beforeReply(session, event.channel());
+            session.delivery().sendIfConnected(FrameWriter.event(event));
         } else if (effect instanceof Effect.PositionReported reported) {
-            sendEvent(session, reported.position().channel(), reported.position());
+            QueueView.WaiterPosition position = reported.position();
+            sendUpdate(session, position.channel(), position.lockName(), position);
         } else if (effect instanceof Effect.Resumed resumed) {
             reports.onResumed(session, shard, resumed);
             if (!session.isConnected()) {
@@ -136,9 +142,9 @@ record EffectHandler(
         }
     }
 
-    private void sendEvent(ClientSession session, ChannelKey channel, Described event) {
+    private void sendUpdate(ClientSession session, ChannelKey channel, String lockName, Described event) {
         subscriptions.beforeReply(session, channel);
-        session.delivery().sendIfConnected(FrameWriter.event(event));
+        session.delivery().sendUpdate(new LockRef(channel, lockName), FrameWriter.event(event));
     }
 
     private void publish(Effect.Published event, long committedNanos) {

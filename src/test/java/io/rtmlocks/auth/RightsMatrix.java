@@ -43,6 +43,8 @@ public final class RightsMatrix {
             Map.entry(Operation.GET_TICKET, "acquire"),
             Map.entry(Operation.ASK_FOR_LOCK, "acquire"),
             Map.entry(Operation.CHANGE_WAIT, "acquire"),
+            Map.entry(Operation.RELEASE_LOCK, "release"),
+            Map.entry(Operation.COMMIT_LOCK, "release"),
             Map.entry(Operation.REVOKE_LOCK, "revoke"),
             Map.entry(Operation.REMOVE_LOCK, "remove"),
             Map.entry(Operation.GET_METADATA, "storage.read"),
@@ -90,9 +92,6 @@ public final class RightsMatrix {
                 rows.add(new Row(operation, List.of(pattern + '=' + allRightsExcept(requiredRight)), false));
             });
         });
-        for (Operation ofOwner : List.of(Operation.RELEASE_LOCK, Operation.COMMIT_LOCK)) {
-            rows.add(new Row(ofOwner, List.of(), true));
-        }
         return rows;
     }
 

@@ -178,7 +178,8 @@ class TokenLoginTest {
         bob.callLock("acquireLock", "held", "create", true);
         bob.callLock("setLock", "free");
         TestClient alice = login("alice", token("alice", 60, "other=*"));
-        for (String op : new String[] {"setLock", "acquireLock", "revokeLock", "removeLock", "cancelAcquire"}) {
+        for (String op :
+                new String[] {"setLock", "acquireLock", "releaseLock", "revokeLock", "removeLock", "cancelAcquire"}) {
             assertThat(Stream.of("held", "free", "missing")
                             .map(name -> withoutIdAndTime(alice.callRefused(-14010, alice.lockRequest(op, name))))
                             .distinct())
@@ -204,7 +205,7 @@ class TokenLoginTest {
         TestClient alice = login("alice", token("alice", 60, "c/mine=acquire"));
         alice.callRefused(-10014, alice.lockRequest("setLock", "l", "ttl", "x"));
         alice.callRefused(-14005, alice.lockRequest("setLock", "_admin"));
-        alice.callRefused(-14010, alice.lockRequest("revokeLock", "missing"));
+        alice.callRefused(-14010, alice.lockRequest("releaseLock", "missing"));
         alice.callRefused(-14008, alice.lockRequest("acquireLock", "mine"));
         alice.callRefused(-14010, alice.lockRequest("acquireLock", "mine", "create", true));
     }

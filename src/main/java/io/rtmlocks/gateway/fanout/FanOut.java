@@ -34,6 +34,9 @@ final class FanOut implements FanOutScheduler.Job {
      */
     private static final int KEPT_BYTES_MIN = 4 * 1024;
 
+    /** The events that are kept for a subscriber that reads fast, but gets a burst in portions. */
+    private static final int PACED_BYTES_MAX = 512 * 1024;
+
     private final ChannelFeed feed;
     private final ChannelFeed.Services services;
     private final Subscriber.Options options;
@@ -48,6 +51,9 @@ final class FanOut implements FanOutScheduler.Job {
 
     /** Whether a round is scheduled or under way, or the pause after it is not over. */
     private boolean isBusy;
+
+    /** Whether the latest round has skipped a subscriber that is only paced. */
+    private boolean hasPacedSubscriber;
 
     /** The length of the latest snapshot. */
     private int snapshotBytes;
@@ -127,6 +133,7 @@ final class FanOut implements FanOutScheduler.Job {
     }
 
     private Round startRound() {
+        hasPacedSubscriber = false;
         round = new Round(
                 List.copyOf(cursors).iterator(),
                 unsent.committedNanos,
@@ -165,12 +172,17 @@ final class FanOut implements FanOutScheduler.Job {
 
     /** Keeps the batches that slow subscribers still need, as long as they are smaller than a snapshot. */
     private void dropSentBatches() {
-        while (oldest != unsent && (oldest.readers == 0 || keptBytes > Math.max(KEPT_BYTES_MIN, snapshotBytes))) {
+        long bytesMax = Math.max(slowBytesMax(), hasPacedSubscriber ? PACED_BYTES_MAX : 0);
+        while (oldest != unsent && (oldest.readers == 0 || keptBytes > bytesMax)) {
             EventBatch dropped = oldest;
             oldest = Objects.requireNonNull(dropped.next());
             keptBytes -= dropped.bytes();
             dropped.drop();
         }
+    }
+
+    private int slowBytesMax() {
+        return Math.max(KEPT_BYTES_MIN, snapshotBytes);
     }
 
     /** The last subscriber has left. */
@@ -191,6 +203,9 @@ final class FanOut implements FanOutScheduler.Job {
         private int position = latest.size();
         private long seq;
         private boolean isClosed;
+
+        /** Whether it was skipped for being slow. It does not get the long backlog that is kept for a paced subscriber. */
+        private boolean wasSlow;
 
         /** The number of writes that the current call of {@link #sendBefore} has made. A long frame counts as several. */
         private int writes;
@@ -216,13 +231,16 @@ final class FanOut implements FanOutScheduler.Job {
         private void sendOutstanding(long batchNumber) {
             sendSnapshot();
             while (!isClosed && batch.number < batchNumber) {
-                if (batch.isDropped()) {
+                if (batch.isDropped() || (wasSlow && hasPacedSubscriber && keptBytes > slowBytesMax())) {
                     services.meters().fellBehind();
                     subscriber.renew();
                 } else if (position < batch.size()) {
                     if (!subscriber.session().keepsUp()) {
+                        wasSlow = !subscriber.session().isPaced();
+                        hasPacedSubscriber |= !wasSlow;
                         break;
                     }
+                    wasSlow = false;
                     sendEvents();
                 } else if (!moveToNextBatch()) {
                     break;

@@ -261,6 +261,12 @@ public final class ClientSession {
         return isOnline && (socket == null || socket.keepsUp());
     }
 
+    /** Whether a client that does not keep up at the moment is about to. */
+    public boolean isPaced() {
+        ClientSocket socket = delivery.socket();
+        return isOnline && socket != null && socket.isPaced();
+    }
+
     /** Begins an epoch that is later than the given one. The shards have to confirm it. */
     public void goOnline(long afterEpoch) {
         isOnline = true;

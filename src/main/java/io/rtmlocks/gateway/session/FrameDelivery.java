@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class FrameDelivery {
 
     /** The latest lost locks, which are kept to filter out duplicates, because a shard may report a loss twice. */
     private final Set<Effect.Loss> recentLosses = new LinkedHashSet<>();
+
+    /** The latest update of each subject that waits for a blocked client. */
+    private final Map<Object, String> heldUpdates = new LinkedHashMap<>(0);
 
     private @Nullable ClientSocket socket;
     private boolean isHeldBack;
@@ -74,6 +78,7 @@ public final class FrameDelivery {
     /** @param newSocket the connection from now on, null for none */
     void connect(@Nullable ClientSocket newSocket) {
         socket = newSocket;
+        heldUpdates.clear();
         sentHeartbeat = 0;
         acknowledgedHeartbeat = 0;
         confirmedHeartbeat = 0;
@@ -126,6 +131,7 @@ public final class FrameDelivery {
     }
 
     public void send(String frame) {
+        sendHeldUpdates();
         if (socket == null || isHeldBack) {
             queuedFrames.add(frame);
         } else {
@@ -137,6 +143,26 @@ public final class FrameDelivery {
     public void sendIfConnected(String frame) {
         if (socket != null) {
             send(frame);
+        }
+    }
+
+    /**
+     * Sends an event that replaces the earlier ones about its subject, such as who waits for a lock. A page behind a dialog gets only the
+     * latest, because a stream of them would fill its browser's buffer.
+     */
+    public void sendUpdate(Object subject, String frame) {
+        if (socket != null && socket.isAnswerOverdue()) {
+            heldUpdates.put(subject, frame);
+        } else {
+            sendIfConnected(frame);
+        }
+    }
+
+    private void sendHeldUpdates() {
+        if (!heldUpdates.isEmpty()) {
+            List<String> frames = List.copyOf(heldUpdates.values());
+            heldUpdates.clear();
+            frames.forEach(this::sendIfConnected);
         }
     }
 
@@ -196,6 +222,7 @@ public final class FrameDelivery {
     }
 
     private void sendOrQueue(Effect.Loss loss) {
+        sendHeldUpdates();
         if (socket == null || isHeldBack) {
             queuedLosses.add(loss);
         } else {
@@ -318,5 +345,6 @@ public final class FrameDelivery {
             acknowledgedHeartbeat = Math.max(acknowledgedHeartbeat, heartbeat);
         }
         unacknowledgedLosses.removeIf(each -> each.afterHeartbeat < acknowledgedHeartbeat);
+        sendHeldUpdates();
     }
 }

@@ -416,6 +416,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         return queue.keepsUp();
     }
 
+    /** Whether events are held back only briefly, so that they are worth keeping. */
+    public boolean isPaced() {
+        return queue.isPaced();
+    }
+
     /** Whether the buffers of the network are full, so that frames wait in the node's memory. */
     public boolean isSlowConsumer() {
         return !isClosed && transport.isOpen() && transport.isWriteQueueFull();

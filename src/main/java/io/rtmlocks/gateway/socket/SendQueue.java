@@ -35,6 +35,7 @@ final class SendQueue {
      * One of three things: a reply with the id of its request, frames that other connections get as well, or a text.
      *
      * @param addedBytes what the buffer budget has counted for it before any recount
+     * @param nextHeartbeat the first heartbeat after it was queued
      */
     private record Entry(
             @Nullable SharedReply reply,
@@ -42,7 +43,8 @@ final class SendQueue {
             @Nullable TextFrame frames,
             String text,
             int addedBytes,
-            long sinceMillis) {
+            long sinceMillis,
+            long nextHeartbeat) {
 
         int weight() {
             return reply != null
@@ -72,6 +74,7 @@ final class SendQueue {
     private boolean isHeartbeatScheduled;
     private long transportBytes;
     private long weight;
+    private long eventBytes;
     private long countedBytes;
 
     SendQueue(ClientSocket socket, FrameTransport transport, TimerWheel timers) {
@@ -82,7 +85,11 @@ final class SendQueue {
     }
 
     boolean keepsUp() {
-        return !socket.isSlowConsumer() && window.hasRoomForEvents();
+        return !socket.isSlowConsumer() && window.hasRoomForEvents(eventBytes);
+    }
+
+    boolean isPaced() {
+        return !socket.isSlowConsumer() && window.isPaced();
     }
 
     boolean isAnswerOverdue() {
@@ -99,7 +106,7 @@ final class SendQueue {
         if (entries.isEmpty()) {
             transport.write(text);
         } else {
-            add(new Entry(null, 0, null, text, text.length(), timers.millis()));
+            add(new Entry(null, 0, null, text, text.length(), timers.millis(), window.nextHeartbeat()));
         }
     }
 
@@ -124,7 +131,8 @@ final class SendQueue {
         if (entries.isEmpty()) {
             write(frames);
         } else {
-            add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser(), timers.millis()));
+            add(new Entry(
+                    null, 0, frames.retain(), "", frames.bytesPerUser(), timers.millis(), window.nextHeartbeat()));
         }
     }
 
@@ -134,7 +142,8 @@ final class SendQueue {
             recountTimer = timers.every(RECOUNT_MILLIS, () -> socket.runOrClose(this::onTick));
         }
         // The first queue that gets a reply counts all of it, until the next recount.
-        add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis()));
+        add(new Entry(
+                reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis(), window.nextHeartbeat()));
         proceed();
     }
 
@@ -142,6 +151,7 @@ final class SendQueue {
         entries.add(entry);
         hasHadLocks |= socket.hasLocks();
         weight += entry.weight();
+        eventBytes += entry.frames == null ? 0 : entry.frames.length();
         count(countedBytes + ENTRY_BYTES + entry.addedBytes);
     }
 
@@ -169,11 +179,11 @@ final class SendQueue {
 
     private void onTick() {
         hasHadLocks |= socket.hasLocks();
-        if ((hasHadLocks && isInTheWay()) || (window.isBlocked() && !window.hasRoomForReply())) {
+        if ((hasHadLocks && isInTheWay()) || (window.isBlocked() && !hasRoomForReply())) {
             flush(() -> false);
         }
         count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum());
-        if (!entries.isEmpty() && !socket.isSlowConsumer() && window.needsHeartbeatAgain()) {
+        if (!entries.isEmpty() && !socket.isSlowConsumer() && !hasRoomForReply() && window.needsHeartbeatAgain()) {
             socket.sendExtraHeartbeat();
         }
         proceed();
@@ -192,9 +202,21 @@ final class SendQueue {
         transport.addRequestBytes(change);
     }
 
+    private boolean hasRoomForReply() {
+        return window.hasRoomForReply() && !awaitsSignOfLife();
+    }
+
+    private boolean awaitsSignOfLife() {
+        Entry next = entries.peek();
+        return next != null && next.reply != null && window.awaitsSignOfLife(next.reply.length(), next.nextHeartbeat);
+    }
+
     private void proceed() {
+        if (awaitsSignOfLife() && entries.element().nextHeartbeat == window.nextHeartbeat()) {
+            socket.sendExtraHeartbeat();
+        }
         SharedReply next = entries.isEmpty() ? null : entries.element().reply;
-        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && window.hasRoomForReply()) {
+        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && hasRoomForReply()) {
             awaitsTurn = true;
             next.inTurn(() -> socket.runOrClose(this::onTurn));
         }
@@ -240,6 +262,7 @@ final class SendQueue {
     private void sendNext(boolean withReply) {
         Entry next = entries.remove();
         weight -= next.weight();
+        eventBytes -= next.frames == null ? 0 : next.frames.length();
         entriesBeforeHeartbeat = Math.max(0, entriesBeforeHeartbeat - 1);
         if (entries.isEmpty()) {
             recountTimer.cancel();

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
  * second.
  *
  * <p>Long replies always keep to the window. Events keep to it only for a while after an answer was late, so that a fast client gets a
- * burst whole. While an answer is missing, data is held back for this long:
+ * burst whole. A page that could lose a lock behind a dialog is <em>paced</em>: it gets its events in small portions, and a larger reply
+ * only once it has shown that it is running.
+ *
+ * <p>While an answer is missing, data is held back for this long:
  *
  * <pre>
  * the client                       | events     | long replies
@@ -33,7 +36,7 @@ final class SendWindow {
     private static final int UNMEASURED_WINDOW_BYTES = 256 * 1024;
 
     /** Behind a dialog, Chromium stops reading after 128 KiB, and then answers no pings. The rest is for heartbeats and one more write. */
-    private static final int DIALOG_WINDOW_BYTES = 64 * 1024;
+    private static final int DIALOG_WINDOW_BYTES = 40 * 1024;
 
     private static final int WINDOW_MILLIS = 1_000;
 
@@ -93,6 +96,8 @@ final class SendWindow {
     private long readBytes;
     private long unreadSinceMillis;
     private long lastHeartbeatMillis;
+    private long sentHeartbeat = NONE;
+    private long answeredHeartbeat = NONE;
 
     private boolean hasAnswered;
     private boolean hasPromised;
@@ -131,6 +136,7 @@ final class SendWindow {
 
     void onHeartbeatSent(long number) {
         lastHeartbeatMillis = clockMillis.getAsLong();
+        sentHeartbeat = number;
         isCatchingUp = false;
         if (marks.isEmpty() || (unmarkedBytes() > 0 && marks.size() < MARKS_MAX)) {
             marks.add(new Mark(number, lastHeartbeatMillis, sentBytes, unreadBytes(), unreadSinceMillis));
@@ -140,6 +146,7 @@ final class SendWindow {
     /** @param promises whether the client has said that it answers every heartbeat, unless it is blocked */
     void onAnswer(long number, boolean promises) {
         hasPromised = promises;
+        answeredHeartbeat = Math.max(answeredHeartbeat, Math.min(number, sentHeartbeat));
         while (!marks.isEmpty() && marks.element().heartbeat <= number) {
             Mark mark = marks.remove();
             if (mark.heartbeat == number) {
@@ -176,6 +183,23 @@ final class SendWindow {
         return marks.isEmpty() || !isFull();
     }
 
+    long nextHeartbeat() {
+        return sentHeartbeat + 1;
+    }
+
+    /**
+     * Whether a reply has to wait for an answer, because the page may have opened a dialog right after its request.
+     *
+     * @param heartbeat the first one after the reply was queued
+     */
+    boolean awaitsSignOfLife(int bytes, long heartbeat) {
+        return answeredHeartbeat < heartbeat && exceedsDialogWindow(bytes);
+    }
+
+    private boolean exceedsDialogWindow(long moreBytes) {
+        return unreadBytes() + moreBytes > DIALOG_WINDOW_BYTES && needsPongs.getAsBoolean();
+    }
+
     boolean isFull() {
         return unreadBytes() > windowBytes() && expectsAnswer();
     }
@@ -200,26 +224,43 @@ final class SendWindow {
 
     // Events
 
-    /** Whether events may be sent. Once false, this stays false until {@link #releaseEvents} returns true. */
-    boolean hasRoomForEvents() {
+    /**
+     * Whether events may be sent. Once false, this stays false until {@link #releaseEvents} returns true.
+     *
+     * @param queuedBytes the events that wait behind a long reply
+     */
+    boolean hasRoomForEvents(long queuedBytes) {
         if (awaitedHeartbeat == NONE && isBehind()) {
             awaitedHeartbeat = marks.getLast().heartbeat;
+            slowUntilMillis = clockMillis.getAsLong() + SLOW_MILLIS;
+        } else if (awaitedHeartbeat == NONE && exceedsDialogWindow(queuedBytes)) {
+            awaitedHeartbeat = marks.isEmpty() ? nextHeartbeat() : marks.element().heartbeat;
         }
         return awaitedHeartbeat == NONE;
     }
 
+    /** Whether events are held back only for about a round trip, from a client that keeps up. */
+    boolean isPaced() {
+        return awaitedHeartbeat != NONE && !isSlow() && !isLate();
+    }
+
     private boolean isBehind() {
-        if (!hasAnswered || isCatchingUp || marks.isEmpty() || unreadBytes() <= LITTLE_BYTES || hasStoppedAnswering()) {
+        if (!hasAnswered || isCatchingUp || marks.isEmpty() || hasStoppedAnswering()) {
             return false;
         }
-        long nowMillis = clockMillis.getAsLong();
-        long lateMillis = nowMillis - marks.element().sentMillis - roundTripMillis;
-        boolean isLate = lateMillis > Math.max(LATE_MILLIS_MIN, LATE_BYTE_MILLIS / unreadBytes());
-        if (isLate || (nowMillis < slowUntilMillis && unreadBytes() > windowBytes())) {
-            slowUntilMillis = nowMillis + SLOW_MILLIS;
-            return true;
+        return isLate() || (isSlow() && unreadBytes() > windowBytes());
+    }
+
+    private boolean isSlow() {
+        return clockMillis.getAsLong() < slowUntilMillis;
+    }
+
+    private boolean isLate() {
+        if (marks.isEmpty() || unreadBytes() <= LITTLE_BYTES) {
+            return false;
         }
-        return unreadBytes() > DIALOG_WINDOW_BYTES && needsPongs.getAsBoolean();
+        long lateMillis = clockMillis.getAsLong() - marks.element().sentMillis - roundTripMillis;
+        return lateMillis > Math.max(LATE_MILLIS_MIN, LATE_BYTE_MILLIS / unreadBytes());
     }
 
     /** After this time, a client that is merely slow is offline, and gets no events for that reason. */
@@ -233,12 +274,12 @@ final class SendWindow {
      * @return whether events were held back, and can be sent now
      */
     boolean releaseEvents() {
-        boolean isAnswered = marks.isEmpty() || marks.element().heartbeat > awaitedHeartbeat;
+        boolean isAnswered = answeredHeartbeat >= awaitedHeartbeat;
         if (awaitedHeartbeat == NONE || !(isAnswered || hasStoppedAnswering())) {
             return false;
         }
         awaitedHeartbeat = NONE;
-        isCatchingUp = true;
+        isCatchingUp = isSlow();
         return true;
     }
 
@@ -266,9 +307,9 @@ final class SendWindow {
         return isCatchingUp || isDue || unmarkedBytes() >= gapBytes;
     }
 
-    /** Whether to send another heartbeat while a reply waits for room. */
+    /** Whether it is time for another heartbeat while a reply waits. */
     boolean needsHeartbeatAgain() {
-        return !hasRoomForReply() && clockMillis.getAsLong() - lastHeartbeatMillis >= REPEAT_MILLIS;
+        return clockMillis.getAsLong() - lastHeartbeatMillis >= REPEAT_MILLIS;
     }
 
     private long unreadBytes() {

@@ -137,7 +137,7 @@ class SendWindowTest {
         read(0, 10);
         sendAndWait(300, 9_999);
         assertThat(window.isBlocked()).isFalse();
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
 
         nowMillis += 300_000;
 
@@ -155,7 +155,7 @@ class SendWindowTest {
 
         assertThat(window.needsHeartbeatBeforeEvents(33 * KIB)).isFalse();
         assertThat(window.needsHeartbeat()).isFalse();
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
@@ -163,21 +163,21 @@ class SendWindowTest {
         read(0, 600);
         sendAndWait(1_000, 700);
 
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
     void fastClientAfterAStall_keepsItsWindowWhileItIsIdle() {
         read(0, 100);
         sendAndWait(400, 1_500);
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
         window.onAnswer(heartbeat, promises);
         window.releaseEvents();
         read(40, 105);
         read(0, 100);
         sendAndWait(1_000, 100);
 
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
@@ -186,68 +186,68 @@ class SendWindowTest {
         read(0, 10);
         sendAndWait(32, 60_000);
 
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
     void pageThatNeedsItsPongs_neverHasMoreUnreadThanItsBrowserBuffers() {
         needsPongs = true;
         read(0, 10);
-        send(64);
-        assertThat(window.hasRoomForEvents()).isTrue();
+        send(40);
+        assertThat(window.hasRoomForEvents(0)).isTrue();
 
         window.onSent(1);
 
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
     }
 
     @Test
     void burst_isAllowedForARoundTripAndThenWaitsForItsOwnAnswer() {
         read(0, 10);
         sendAndWait(10_000, 260);
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
 
         nowMillis++;
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
         window.onAnswer(1, promises);
         assertThat(window.releaseEvents()).isFalse();
 
         window.onAnswer(heartbeat, promises);
         assertThat(window.releaseEvents()).isTrue();
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
     void clientThatWasBehind_getsWhatItReadsInASecondUntilItHasKeptUpForAWhile() {
         read(0, 0);
         sendAndWait(200, 2_000);
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
         window.onAnswer(heartbeat, promises);
         window.releaseEvents();
         send(100);
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
         window.onSent(1);
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
 
         read(0, 1_000);
         window.releaseEvents();
         nowMillis += 30_000;
         send(10_000);
 
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 
     @Test
     void scriptThatStopsAnswering_missesItsEventsOnlyForALimitedTime() {
         read(0, 10);
         sendAndWait(1_000, 14_999);
-        assertThat(window.hasRoomForEvents()).isFalse();
+        assertThat(window.hasRoomForEvents(0)).isFalse();
         assertThat(window.releaseEvents()).isFalse();
 
         nowMillis++;
 
         assertThat(window.releaseEvents()).isTrue();
         send(1_000);
-        assertThat(window.hasRoomForEvents()).isTrue();
+        assertThat(window.hasRoomForEvents(0)).isTrue();
     }
 }

@@ -173,14 +173,21 @@ class SlowReaderSimulationTest {
             List<String> locks = IntStream.range(0, random.nextInt(1, 100))
                     .mapToObj(i -> "l" + i)
                     .toList();
-            page.client.send("acquireLock", "channel", "own", "lockNames", locks, "create", true);
+            page.client.send("acquireLock", "channel", "own", "lockNames", locks, "create", true, "withWaiters", true);
+            IntStream.range(0, 400)
+                    .forEach(i ->
+                            writer.callSuccessfully("setLock", "channel", "hall", "lockName", i + "x".repeat(230)));
             cluster.runFor(6_000);
             keepWriting(writer, random.nextInt(3_000));
 
             List<Runnable> answers = page.block();
             long bytesBefore = page.bytes;
+            page.client.send("getLock", "channel", "hall");
             keepWriting(writer, 25_000);
-            cluster.runFor(200_000);
+            for (int i = 0; i < 400; i++) {
+                writer.send("acquireLock", "channel", "own", "lockName", "l0", "retry", true, "timeoutMs", 300);
+                cluster.runFor(600);
+            }
 
             assertThat(page.bytes - bytesBefore).isLessThan(128 * 1024);
             assertThat(writer.callSuccessfully("getLock", "channel", "own").encode())
@@ -192,6 +199,32 @@ class SlowReaderSimulationTest {
                 assertThat(page.revisions).containsEntry(channel, storage.getLong("majorRevision"));
             }
         });
+    }
+
+    @Test
+    void distantPageWithALock_getsABurstOfEventsWhole() {
+        cluster = SimulatedCluster.of(1, "limits.opsPerSecond", "0");
+        SimulatedLink link =
+                new SimulatedLink(cluster::runUntil, handler -> cluster.openSocket(0, handler, Defect.NONE));
+        link.delay(cluster.scheduler(), 200);
+        TestClient page = new TestClient(link);
+        page.becomeVisible();
+        page.login("page");
+        page.callLock("acquireLock", "pen", "create", true);
+        page.subscribe("withStorage", true);
+        page.storageEvent("SNAPSHOT");
+        page.awaitHeartbeat(2);
+        TestClient writer = cluster.login(0, "writer");
+
+        for (int i = 0; i < 30; i++) {
+            write(writer, "c", "k", i + "x".repeat(10_000));
+            cluster.runFor(5);
+        }
+        cluster.runFor(3_000);
+
+        assertThat(page.received())
+                .filteredOn(frame -> "storage".equals(frame.getString("event")))
+                .hasSize(30);
     }
 
     @Test
