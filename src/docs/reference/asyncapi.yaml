@@ -1615,9 +1615,9 @@ components:
           lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
           onlyIfFree: {type: boolean, default: false,
             description: "If true, the request fails with -14007 `BUSY` while the lock has an owner."}
-          fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
+          fencingToken: {type: integer, minimum: 0, maximum: 9007199254740991,
             description: "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is free, of its
-            latest grant."}
+            latest grant. 0 means `onlyIfFree`."}
         # end of generated part
       examples:
         - name: remove

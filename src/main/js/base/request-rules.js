@@ -97,9 +97,9 @@ const integer = (min = -Infinity, max = Infinity, range = max < Infinity ? ` fro
 
 const revision = integer(-1, Infinity, " of at least -1");
 
-/** @type {Type} */
-const fencingToken = (value, field) =>
-  integer(1, Number.MAX_SAFE_INTEGER)(typeof value === "string" && /^\d{1,18}$/.test(value) ? Number(value) : value, field);
+/** @type {(min: number) => Type} */
+const fencingToken = (min) => (value, field) =>
+  integer(min, Number.MAX_SAFE_INTEGER)(typeof value === "string" && /^\d{1,18}$/.test(value) ? Number(value) : value, field);
 
 /** @type {(lengthMax?: number) => Type} */
 const text = (lengthMax = Infinity) => (value, field) => {
@@ -308,7 +308,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     when([set("to"), set("lockNames")], refuse("'to' can be used with 'lockName', but not with 'lockNames'")),
     when([unset("lockNames")], required("lockName", name(-14005))),
     optional("keep", flag, false),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("acquireId", integer(1, 9007199254740991)),
   ],
   revokeLock: [
@@ -317,7 +317,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("lockName", name(-14005)),
     optional("owner", identifier()),
     optional("reason", text(200)),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
   ],
   getLock: [
     optional("channelType", channelType, "MESSAGE"),
@@ -330,7 +330,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("channel", name(-10008)),
     required("lockName", name(-14005)),
     optional("onlyIfFree", flag, false),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(0)),
   ],
   setChannelMetadata: [
     optional("channelType", channelType, "MESSAGE"),
@@ -342,7 +342,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
     required("data", items(false, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
     optional("majorRevision", revision, -1),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("mode", word("exclusive", "shared"), "exclusive"),
     optional("ticket", text(8192)),
   ],
@@ -356,7 +356,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
     required("data", items(false, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
     optional("majorRevision", revision, -1),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("mode", word("exclusive", "shared"), "exclusive"),
     optional("ticket", text(8192)),
   ],
@@ -370,7 +370,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     when([set("fencingToken"), unset("lockName")], refuse("'fencingToken' requires 'lockName'")),
     optional("data", items(false, [required("key", identifier()), optional("revision", revision, -1)])),
     optional("majorRevision", revision, -1),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("mode", word("exclusive", "shared"), "exclusive"),
     optional("ticket", text(8192)),
   ],
@@ -382,7 +382,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("channelType", channelType, "MESSAGE"),
     required("channel", name(-10008)),
     required("lockName", name(-14005)),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("afterAcquire", flag, false),
   ],
   askForLock: [
@@ -406,7 +406,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("lockNames", names(100)),
     when([set("fencingToken"), set("lockNames")], refuse("'fencingToken' can be used with 'lockName', but not with 'lockNames'")),
     when([unset("lockNames")], required("lockName", name(-14005))),
-    optional("fencingToken", fencingToken),
+    optional("fencingToken", fencingToken(1)),
     optional("storage", items(true, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
     optional("majorRevision", revision, -1),
     optional("then", word("release", "remove"), "release"),

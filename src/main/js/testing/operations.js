@@ -146,7 +146,8 @@ export const OPERATIONS = {
 
   removeLock(session, request, channel) {
     const lock = channel.lock(request.lockName);
-    if (request.onlyIfFree && lock.owners.length) throw lock.refusal(-14007, lock.ownerText(), "BUSY");
+    const mustBeFree = request.onlyIfFree || request.fencingToken === 0;
+    if (mustBeFree && lock.owners.length) throw lock.refusal(-14007, lock.ownerText(), "BUSY");
     const latestTokens = lock.owners.length ? lock.owners.map(({ token }) => token) : [lock.lastToken];
     if (request.fencingToken && !latestTokens.includes(request.fencingToken)) throw staleToken(lock, request.fencingToken);
     remove(lock, session, () => session.reply(request));

@@ -377,9 +377,9 @@ paths:
         # generated from RequestFields: REMOVE_LOCK query
         - {name: onlyIfFree, in: query, schema: {type: boolean},
           description: "If true, the request fails with -14007 `BUSY` while the lock has an owner. The default is false."}
-        - {name: fencingToken, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991},
+        - {name: fencingToken, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991},
           description: "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is free, of its
-          latest grant."}
+          latest grant. 0 means `onlyIfFree`."}
         # end of generated part
         - $ref: "#/components/parameters/idempotencyKey"
       responses:

@@ -113,8 +113,10 @@ export class Options {
     return { ...this.lock(), onlyIfFree: this.maybe(0.3, true, false), fencingToken: this.#recentToken() };
   }
 
+  /** A world without a `ModelServer` gets only stale tokens. */
   #recentToken() {
-    return this.maybe(0.3, ...[0, 1, 2].map((age) => Math.max(1, this.world.server.lastToken - age)));
+    const lastToken = this.world.server?.lastToken ?? 0;
+    return this.maybe(0.3, ...[0, 1, 2].map((age) => Math.max(1, lastToken - age)));
   }
 
   /** A login token. `ModelServer` reads from it in which channel the user has no rights. */

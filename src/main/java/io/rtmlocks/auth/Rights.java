@@ -84,7 +84,7 @@ public record Rights(
     /**
      * Whether the client may send this request. Some options need a second right. An acquire with {@code create} needs the right to create
      * the lock, a take-over from another user needs the right to revoke it, and a subscription to the storage needs the right to read the
-     * storage. A session needs no right to release what it owns.
+     * storage.
      */
     public boolean allowsRequest(Request request) {
         if (isUnrestricted) {
@@ -101,18 +101,18 @@ public record Rights(
     }
 
     /**
-     * Whether the request lacks only a right that an owner keeps for a while after losing it: the one to get a ticket, or the one to write
-     * storage under its grant. The shard checks that the client is the owner, and its gateway for how long the right has been lost.
+     * Whether the request lacks only rights that an owner keeps after losing them: to release its grant, and for a while to get a ticket or
+     * to write storage under it. The session's gateway checks that it is such an owner.
      */
-    public boolean allowsOnlyInGracePeriod(Request request) {
+    public boolean allowsOnlyAnOwner(Request request) {
         boolean isUnderGrant = request instanceof Request.WriteMetadata write
                 ? !write.lockName().isEmpty() && write.guard().ticketUserId().isEmpty()
-                : request instanceof Request.CommitLock || request.operation() == Operation.GET_TICKET;
+                : request.releasesGrants() || request.operation() == Operation.GET_TICKET;
         if (!isUnderGrant || allowsRequest(request)) {
             return false;
         }
         List<Right> others = neededFor(request);
-        others.removeAll(List.of(Right.ACQUIRE, Right.STORAGE_WRITE));
+        others.removeAll(List.of(Right.RELEASE, Right.ACQUIRE, Right.STORAGE_WRITE));
         String channel = request.channel().name();
         return request.allLockNames().stream()
                 .allMatch(lockName -> others.stream().allMatch(right -> has(right, channel, lockName)));
@@ -120,9 +120,7 @@ public record Rights(
 
     private static List<Right> neededFor(Request request) {
         List<Right> needed = new ArrayList<>();
-        if (!request.releasesOwnGrants()) {
-            Right.requiredFor(request.operation()).ifPresent(needed::add);
-        }
+        Right.requiredFor(request.operation()).ifPresent(needed::add);
         if (request instanceof Request.AcquireLock acquire && acquire.newLock().create()) {
             needed.add(Right.CREATE);
         }
@@ -147,13 +145,10 @@ public record Rights(
      * lock exists.
      */
     public static String refusalOf(Request request) {
-        List<Right> needed = neededFor(request);
-        // Only a shard's leader of the previous release refuses a request that needs no right, which is a release.
-        return (needed.isEmpty() ? List.of(Right.RELEASE) : needed)
-                .stream()
-                        .map(Right::tokenName)
-                        .collect(Collectors.joining(
-                                ", ", "your token does not grant the required rights for this channel or lock: ", ""));
+        return neededFor(request).stream()
+                .map(Right::tokenName)
+                .collect(Collectors.joining(
+                        ", ", "your token does not grant the required rights for this channel or lock: ", ""));
     }
 
     /** What to append to a refusal. It is empty unless the client has no right at all, which is usually a mistake of the token's issuer. */

@@ -12,7 +12,10 @@ import io.rtmlocks.gateway.session.SessionBytes;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
@@ -104,8 +107,7 @@ record RequestHandler(
             throws BadFrameException {
         Request request = frame.toRequest();
         Access access = session.access();
-        if (session.lostRights().covers(request, timers.monotonicMillis())
-                && access.rights().allowsOnlyInGracePeriod(request)) {
+        if (access.rights().allowsOnlyAnOwner(request) && isOwnersRight(session, request)) {
             return request;
         }
         try {
@@ -115,6 +117,22 @@ record RequestHandler(
             connection.fail(frame, refusal.code(), refusal.reason());
             return null;
         }
+    }
+
+    /** Whether the session may release or use its grants like this, although its token does not allow it. */
+    private boolean isOwnersRight(ClientSession session, Request request) {
+        ChannelKey channel = request.channel();
+        Commit commit = request.commit();
+        boolean needsNoGracePeriod = request.releasesGrants()
+                && (commit == null
+                        || commit.items().isEmpty()
+                        || session.rights().allows(Operation.SET_METADATA, channel.name(), ""));
+        long nowMillis = timers.monotonicMillis();
+        return request.allLockNames().stream()
+                .allMatch(lockName -> needsNoGracePeriod
+                        ? session.grants().find(channel, lockName) != null
+                                || session.requests().pendingAcquireOf(channel, lockName) != null
+                        : session.lostRights().covers(request.operation(), channel, lockName, nowMillis));
     }
 
     /** Refuses a request if another pending request has its id, or if the session has too many pending requests. */

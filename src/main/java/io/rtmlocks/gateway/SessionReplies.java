@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
+import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.fanout.Subscriptions;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * does the same for the HTTP API. Confined to the gateway's context.
  */
 final class SessionReplies {
-
-    private static final Rejection NOT_OWNER =
-            Rejection.of(Rejection.Kind.NOT_OWNER, "you do not own the grant that this request names");
 
     private final Subscriptions subscriptions;
     private final Admission admission;
@@ -105,11 +103,7 @@ final class SessionReplies {
             return;
         }
         session.requests().complete(pending);
-        if (rejection != null && revealsTooMuch(rejection, pending.request(), session.rights())) {
-            Reply plain = Reply.Rejected.of(pending.request(), NOT_OWNER);
-            String frame = FrameWriter.reply(pending.id(), new StampedReply(stampedReply.utcMillis(), plain));
-            complete(session, pending, ErrorCode.NOT_OWNER, frame);
-        } else if (rejection != null) {
+        if (rejection != null) {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
         } else if (pending.request().readsChannel()) {
@@ -123,15 +117,6 @@ final class SessionReplies {
             }
             complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
         }
-    }
-
-    /** Anybody may send a release, but only a client with the right to release the lock learns whether it exists, and who owns it. */
-    private static boolean revealsTooMuch(Rejection rejection, Request request, Rights rights) {
-        String channel = request.channel().name();
-        return request.releasesOwnGrants()
-                && (rejection.kind() == Rejection.Kind.NOT_OWNER || rejection.kind() == Rejection.Kind.NO_SUCH_LOCK)
-                && !request.allLockNames().stream()
-                        .allMatch(lockName -> rights.allows(Operation.RELEASE_LOCK, channel, lockName));
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -196,7 +181,13 @@ final class SessionReplies {
 
     void onForbidden(ClientSession session, Effect.RequestForbidden refusal) {
         PendingRequest pending = session.requests().answeredBy(refusal);
-        if (pending != null && session.requests().complete(pending)) {
+        if (pending == null || !session.requests().complete(pending)) {
+            return;
+        }
+        if (pending.request().releasesGrants() && session.rights().allowsOnlyAnOwner(pending.request())) {
+            // The leader runs the previous release. The client repeats its request, which succeeds after the upgrade.
+            refuse(session, pending, ErrorCode.UNAVAILABLE, CommandBatch.NOT_KNOWN_REASON, ErrorCause.UPGRADING);
+        } else {
             refuse(session, pending, ErrorCode.FORBIDDEN, Rights.refusalOf(pending.request()), null);
         }
     }

@@ -140,7 +140,7 @@ final class Grant {
         acquireReply = reply;
     }
 
-    /** Tells the gateway of an online session that the grant begins or ends. */
+    /** Tells the gateway of an online session that the grant begins, ends, or has a longer ttl. */
     void reportHeld(boolean isHeld, ApplyContext context) {
         if (context.hasExplicitGrants() && hasClient()) {
             GrantRef ref = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
@@ -264,6 +264,9 @@ final class Grant {
         int addedSeconds = lock.ttlSeconds - ttlSeconds;
         if (addedSeconds > 0) {
             ttlSeconds = lock.ttlSeconds;
+            if (context.knows(FormatVersion.GRACE_PERIODS)) {
+                reportHeld(true, context);
+            }
             expiry = expiry == null
                     ? null
                     : context.deadlines.reschedule(expiry, expiry.dueMillis() + SECONDS.toMillis(addedSeconds));

@@ -119,7 +119,7 @@ final class GatewayStreams {
         }
         return granted == null
                 ? Rights.NONE.allowsRequest(request)
-                : granted.rights().allowsRequest(request) || granted.rights().allowsOnlyInGracePeriod(request);
+                : granted.rights().allowsRequest(request) || granted.rights().allowsOnlyAnOwner(request);
     }
 
     /** @return the latest rights that the gateway has sent for the session, or null if there are none */

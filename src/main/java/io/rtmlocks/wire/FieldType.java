@@ -62,15 +62,20 @@ sealed interface FieldType {
     /**
      * A fencing token: a positive integer, or a string of digits. Strings are accepted because tokens arrive as text from forms and
      * headers, and from languages whose integers are too small.
+     *
+     * @param allowsNone whether it may be 0, with which a free lock is listed
      */
-    record FencingToken() implements FieldType {
-        static final Range RANGE = new Range(1, SAFE_INTEGER_MAX);
+    record FencingToken(boolean allowsNone) implements FieldType {
+
+        Range range() {
+            return new Range(allowsNone ? 0 : 1, SAFE_INTEGER_MAX);
+        }
 
         @Override
         public void check(FrameErrors errors, String name, Object value) throws BadFrameException {
             boolean isDigits =
                     value instanceof String text && DIGITS.matcher(text).matches();
-            RANGE.check(errors, name, isDigits ? Long.valueOf(value.toString()) : value);
+            range().check(errors, name, isDigits ? Long.valueOf(value.toString()) : value);
         }
     }
 

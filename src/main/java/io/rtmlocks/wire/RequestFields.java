@@ -200,13 +200,14 @@ public final class RequestFields {
 
     // Releasing, revoking, reading and removing
 
-    static final Field FENCING_TOKEN = Field.of("fencingToken", new FencingToken())
+    static final Field FENCING_TOKEN = Field.of("fencingToken", new FencingToken(false))
             .means("The request succeeds only if this is the fencing token of the current grant. It requires"
                     + " `lockName`.");
     static final Field REVOKED_TOKEN = FENCING_TOKEN.means("Revokes only the grant with this fencing token.");
-    static final Field REMOVED_TOKEN = FENCING_TOKEN.means(
-            "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is"
-                    + " free, of its latest grant.");
+    static final Field REMOVED_TOKEN = Field.of("fencingToken", new FencingToken(true))
+            .means(
+                    "The request fails with -14006 unless this is the fencing token of a current grant or, if the lock is"
+                            + " free, of its latest grant. 0 means `onlyIfFree`.");
     static final Field ACQUIRE_ID = integer("acquireId", 1, SAFE_INTEGER_MAX)
             .means("The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a"
                     + " [late request](protocol/locks.md#late-requests).");

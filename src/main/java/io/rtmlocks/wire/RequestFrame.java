@@ -245,8 +245,7 @@ public final class RequestFrame {
                         fields.textOrNull(OWNER),
                         new Revocation("", fields.text(REASON)),
                         fields.number(FENCING_TOKEN));
-            case REMOVE_LOCK ->
-                new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE), fields.number(FENCING_TOKEN));
+            case REMOVE_LOCK -> remove(channel);
             case GET_LOCK -> new Request.GetLock(channel, fields.flag(WITH_QUEUE), "", 0, fields.name(ONLY));
             case GET_TICKET -> new Request.GetLock(channel, false, lockName(), fields.number(FENCING_TOKEN));
             case GET_METADATA -> new Request.GetMetadata(channel);
@@ -314,6 +313,12 @@ public final class RequestFrame {
                 fields.name(TO),
                 fields.flag(KEEP),
                 fields.number(ACQUIRE_ID));
+    }
+
+    private Request remove(ChannelKey channel) {
+        long fencingToken = fields.number(FENCING_TOKEN);
+        boolean wasSeenFree = fields.has(FENCING_TOKEN) && fencingToken == 0;
+        return new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE) || wasSeenFree, fencingToken);
     }
 
     Commit commit() {

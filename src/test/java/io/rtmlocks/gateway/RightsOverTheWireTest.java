@@ -33,6 +33,8 @@ class RightsOverTheWireTest {
                 if (FORBIDDEN.contains(reply.getInteger("errorCode")) == row.isAllowed()) {
                     wrong.add(row + ": " + reply.encode());
                 }
+                // An owner keeps some rights, so the next row has to begin without the lock.
+                alice.call("releaseLock", "channel", "room", "lockName", "door");
             }
         }
         assertThat(wrong).isEmpty();

@@ -45,7 +45,9 @@ class SessionTest {
                         "resumed",
                         "heartbeatMs",
                         "offlineAfterMs",
-                        "node");
+                        "node",
+                        "frameBytesMax",
+                        "guardsRemovals");
         assertThat(reply.getString("userId")).isEqualTo("alice");
         assertThat(reply.getBoolean("resumed")).isFalse();
         assertThat(reply.getInteger("heartbeatMs")).isEqualTo(5_000);

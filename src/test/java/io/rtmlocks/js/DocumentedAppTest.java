@@ -210,7 +210,7 @@ class DocumentedAppTest {
             textarea.oninput();
             await close();
             assert.equal(await loadText(budget), "Alice's text");
-            await assert.rejects(saveText(budget, "too late"), { errorCode: -12008 });
+            await assert.rejects(saveText({ ...budget, fencingToken: 1 }, "too late"), { errorCode: -12008 });
             await service.stop();
             """;
 

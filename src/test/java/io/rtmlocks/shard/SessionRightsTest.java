@@ -18,6 +18,7 @@ import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.webhook.Webhooks;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The shard enforces the rights of a session's token, even for a gateway that checks none. */
+/** The shard enforces the rights of a session's token, even for a gateway that checks none, except those that an owner keeps. */
 class SessionRightsTest implements GatewayEndpoint {
     private static final long EPOCH = 1;
 
@@ -73,7 +74,8 @@ class SessionRightsTest implements GatewayEndpoint {
             session = "s" + requestId;
             boolean isForbidden =
                     isForbidden(new CommandBatch.GrantedRights(session, EPOCH, Rights.of(row.ruleTexts())), row);
-            if (isForbidden == row.isAllowed()) {
+            boolean isOwnersRight = row.request().releasesGrants() || row.operation() == Operation.GET_TICKET;
+            if (isForbidden == (row.isAllowed() || isOwnersRight)) {
                 mismatches.add(row.toString());
             }
         }

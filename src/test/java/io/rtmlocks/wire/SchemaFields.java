@@ -97,8 +97,8 @@ enum SchemaFields {
             return "type: boolean";
         } else if (type instanceof FieldType.Range range) {
             return integer(range);
-        } else if (type instanceof FieldType.FencingToken) {
-            return integer(FieldType.FencingToken.RANGE);
+        } else if (type instanceof FieldType.FencingToken token) {
+            return integer(token.range());
         } else if (type instanceof FieldType.Revision) {
             return integer(FieldType.Revision.RANGE);
         } else if (type instanceof FieldType.PageSize size) {

@@ -110,8 +110,8 @@ final class ScriptFields {
             return "flag";
         } else if (type instanceof FieldType.Range range) {
             return range.isUnlimited() ? call("integer") : call("integer", range.min(), range.max());
-        } else if (type instanceof FieldType.FencingToken) {
-            return "fencingToken";
+        } else if (type instanceof FieldType.FencingToken token) {
+            return "fencingToken(" + token.range().min() + ")";
         } else if (type instanceof FieldType.Revision) {
             return "revision";
         } else if (type instanceof FieldType.Text text) {

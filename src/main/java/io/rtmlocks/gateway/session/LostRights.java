@@ -8,7 +8,6 @@ import io.rtmlocks.bus.SessionTransfer.GracePeriod;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.model.Operation;
-import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -82,13 +81,7 @@ public final class LostRights {
         return rights.allows(operation, grant.channel().name(), grant.lockName());
     }
 
-    /** Whether each lock of this request for a ticket, write or commit is in its grace period. */
-    public boolean covers(Request request, long nowMillis) {
-        return !endsByGrant.isEmpty()
-                && request.allLockNames().stream()
-                        .allMatch(lockName -> covers(request.operation(), request.channel(), lockName, nowMillis));
-    }
-
+    /** Whether the session owns the lock, and is in its grace period for a ticket, or for a write or commit. */
     public boolean covers(Operation operation, ChannelKey channel, String lockName, long nowMillis) {
         GrantRef grant = grants.find(channel, lockName);
         return grant != null && endsByGrant.getOrDefault(grant, Ends.PAST).remainingMillis(operation, nowMillis) > 0;

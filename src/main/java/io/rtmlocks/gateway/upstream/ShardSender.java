@@ -248,7 +248,7 @@ public final class ShardSender {
             if (shardOf(request.channel()) == shard
                     && (pending.isWaitingAcquire()
                             || rights.allowsRequest(request)
-                            || rights.allowsOnlyInGracePeriod(request))) {
+                            || rights.allowsOnlyAnOwner(request))) {
                 send(session, pending);
             }
         }

@@ -54,8 +54,8 @@ public sealed interface Request {
         return null;
     }
 
-    /** Whether the request is a session's release or commit, which can end only the grants of that session or its user. */
-    default boolean releasesOwnGrants() {
+    /** Whether the request is a session's release or commit. */
+    default boolean releasesGrants() {
         return this instanceof ReleaseLock || this instanceof CommitLock;
     }
 

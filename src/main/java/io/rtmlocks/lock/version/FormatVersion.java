@@ -131,6 +131,9 @@ public final class FormatVersion {
     /** From this version on, the owners and waiters of a removed lock are told its {@code maxHolders}. */
     public static final int REMOVED_LIMITS = 22;
 
+    /** From this version on, a gateway knows the current ttl of each grant, for which an owner keeps the rights that it has lost. */
+    public static final int GRACE_PERIODS = 22;
+
     private FormatVersion() {}
 
     /**

@@ -318,10 +318,13 @@ class HttpApiTest {
 
         shop.post(path + "/revoke", JsonObject.of("fencingToken", token - 1)).expect(409);
         shop.send("DELETE", path + "?fencingToken=" + (token - 1), null).expect(409);
+        shop.send("DELETE", path + "?fencingToken=0", null).expect(409);
         assertThat(lock("stale", "a").getLong("fencingToken")).isEqualTo(token);
 
         shop.post(path + "/revoke", JsonObject.of("fencingToken", token)).expect(200);
         shop.send("DELETE", path + "?fencingToken=" + token, null).expect(204);
+        shop.post("channels/stale/locks/b/revoke", JsonObject.of()).expect(200);
+        shop.send("DELETE", "channels/stale/locks/b?fencingToken=0", null).expect(204);
     }
 
     @ParameterizedTest

@@ -69,6 +69,7 @@ final class LockLifecycleRules {
             long addedMillis = (ttlSeconds - holder.ttlSeconds) * Model.MILLIS_PER_SECOND;
             if (addedMillis > 0) {
                 holder.ttlSeconds = ttlSeconds;
+                oracle.events.reportGrant(holder, true);
                 model.timers.replaceAll(timer -> timer.kind().equals("expire") && timer.subject() == holder
                         ? new Timer(timer.dueMillis() + addedMillis, timer.serial(), timer.kind(), timer.subject())
                         : timer);

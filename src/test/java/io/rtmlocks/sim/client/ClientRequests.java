@@ -27,7 +27,7 @@ public final class ClientRequests {
     private static final Set<Integer> EXPECTED_REJECTIONS =
             Set.of(-14_001, -14_003, -14_004, -14_006, -14_007, -14_008, -12_008, -12_014);
     private static final int RATE_LIMITED = -10_021;
-    private static final int FORBIDDEN = -14_010;
+    private static final Set<Integer> FORBIDDEN = Set.of(-14_010, -12_020);
     private static final Set<Integer> NOT_THE_OWNER = Set.of(-14_006, -14_008);
     private static final long RETRY_MILLIS = 1_000;
     private static final int PERCENT = 100;
@@ -229,7 +229,7 @@ public final class ClientRequests {
             client.heldLocks().releases().onSucceeded(id, client.lastId());
             giveUp(pendingRequest);
         } else if (UNKNOWN_OUTCOME.contains(code) || mayBeApplied(pendingRequest, reply)) {
-            pendingRequest.wasForbidden |= code == FORBIDDEN;
+            pendingRequest.wasForbidden |= FORBIDDEN.contains(code);
             simulation.count("outcomes unknown for a while");
             sendLater(pendingRequest, RETRY_MILLIS);
         } else if (code == RATE_LIMITED) {
@@ -241,7 +241,7 @@ public final class ClientRequests {
             simulation.notifyInvariants(invariant -> invariant.onRefused(client, id));
             client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);
-        } else if (code == FORBIDDEN && !pendingRequest.op().equals("releaseLock")) {
+        } else if (FORBIDDEN.contains(code)) {
             simulation.count("requests without a right");
             client.heldLocks().releases().forget(id);
             giveUp(pendingRequest);
@@ -275,7 +275,7 @@ public final class ClientRequests {
      */
     private static boolean mayBeApplied(PendingRequest request, JsonObject reply) {
         int code = reply.getInteger("errorCode");
-        return code == FORBIDDEN
+        return FORBIDDEN.contains(code)
                 ? !reply.containsKey("channel") && request.hasMetOtherRights && !request.isSentWithAllRights
                 : REFUSED.contains(code) && request.wasForbidden;
     }

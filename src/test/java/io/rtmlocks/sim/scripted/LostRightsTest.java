@@ -18,7 +18,6 @@ class LostRightsTest {
 
     private static final int FORBIDDEN = -14_010;
     private static final int STORAGE_FORBIDDEN = -12_020;
-    private static final int NOT_OWNER = -14_006;
     private static final String ALL = "c=*";
     private static final String NONE = "other=*";
 
@@ -131,15 +130,24 @@ class LostRightsTest {
     }
 
     @Test
-    void stranger_learnsNothingFromARelease() {
-        TestClient mallory = login("mallory", NONE);
+    void gracePeriod_lastsForARaisedTtl() {
+        bob.callLock("setLock", "l", "ttl", 120, "ifExists", "update");
+        cluster.runFor(100);
+        renew(NONE);
+
+        cluster.runFor(110_000);
+
+        assertCanFinishHerWork();
+    }
+
+    @Test
+    void sessionWithoutTheGrant_cannotReleaseEvenALockThatIsKeptForItsUser() {
+        alice.callLock("acquireLock", "seat", "create", true, "keepSeconds", 600);
+        alice.callSuccessfully("logout");
+        TestClient stranger = login("alice", NONE);
 
         for (String op : new String[] {"releaseLock", "commitLock"}) {
-            JsonObject owned = mallory.callRefused(NOT_OWNER, mallory.lockRequest(op, "l"));
-            JsonObject missing = mallory.callRefused(NOT_OWNER, mallory.lockRequest(op, "m"));
-
-            assertThat(owned.encode()).doesNotContain("alice", "detail");
-            assertThat(missing.getString("reason")).isEqualTo(owned.getString("reason"));
+            stranger.callRefused(FORBIDDEN, stranger.lockRequest(op, "seat"));
         }
     }
 }
