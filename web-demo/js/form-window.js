@@ -2,7 +2,7 @@
 import { el, keyed, setText } from "./dom.js";
 import { SharedText } from "./shared-text.js";
 import { createFlaggedBox, createWindow } from "./window.js";
-import { offlineText } from "./words.js";
+import { KEPT_OFFLINE } from "./words.js";
 /** @import { Draft } from "../sdk/rtm-locks.js" */
 /** @import { User } from "./user.js" */
 /** @import { PersonWindow } from "./window.js" */
@@ -106,7 +106,7 @@ function hintText(user, fields) {
   const mine = fields.find(({ text }) => text.isMine);
   const unsaved = fields.find(({ text }) => text.handle?.state.unsaved);
   const warning = unsaved ? `${unsaved.label} is not saved yet.` : "";
-  if (user.state === "unplugged") return `${offlineText(Boolean(mine))} ${warning}`;
+  if (user.state === "unplugged") return `${mine ? KEPT_OFFLINE : "No network and no lock, so nothing can be overwritten."} ${warning}`;
   const entered = fields.find(({ isEntered }) => isEntered());
   if (entered?.text.isTaken) return `${entered.text.lock?.owner} is in this field. ${warning || "Try another one."}`;
   if (!mine) return "Click a free field and type.";

@@ -2,7 +2,7 @@
 import { colourOf } from "./colour.js";
 import { el, keyed, setText } from "./dom.js";
 import { createWindow } from "./window.js";
-import { clock, listText, offlineText, ordinal } from "./words.js";
+import { clock, KEPT_OFFLINE, listText, ordinal } from "./words.js";
 
 const TAKE_OVER = { noticeSeconds: 5, reason: "I need it now." };
 
@@ -105,7 +105,8 @@ function statusText(user) {
   const { state, grants, places, keptUntil } = user;
   const kept = user.locksLeft().map((name) => ` ${name} is kept until ${clock(keptUntil.get(name))}.`).join("");
   if (state === "closed") return `This window is closed. Its seats go to the next in line.${kept}`;
-  if (state === "unplugged") return kept ? `No network.${kept}` : offlineText(grants.size > 0);
+  if (state === "unplugged" && kept) return `No network.${kept}`;
+  if (state === "unplugged") return grants.size > 0 ? KEPT_OFFLINE : "No network and no seat. Reconnect to take one.";
   if (state !== "online") return state === "opening" ? "Opening …" : "The service did not answer.";
   const waits = [...places].map(([name, place]) => waitText(name, place));
   const has = grants.size ? [`${listText([...grants.keys()])} ${grants.size > 1 ? "are" : "is"} yours`] : [];

@@ -36,9 +36,8 @@ export const unreachedText = (urls) =>
   `No answer from ${urls.join(" or ")}. Is the service running, and could a proxy or a browser extension be blocking ` +
   "WebSockets? Trying again …";
 
-/** What a window without network tells its user. @param {boolean} hasLock */
-export const offlineText = (hasLock) =>
-  hasLock ? "Your lock is kept for a moment. Reconnect to carry on." : "No network and no lock, so nothing can be overwritten.";
+/** What a window without network tells a user who has a lock. */
+export const KEPT_OFFLINE = "Your lock is kept for a moment. Reconnect to carry on.";
 
 /** "14:03:59" */
 export const clock = (utcMs) => new Date(utcMs).toLocaleTimeString();

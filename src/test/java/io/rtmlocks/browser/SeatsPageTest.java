@@ -246,7 +246,7 @@ class SeatsPageTest {
             window(page, "Carol").getByText("Cut network").click();
 
             // Carol returns as soon as her page has given up, which is before the service does.
-            window(page, "Carol").getByText("No network and no lock").waitFor();
+            window(page, "Carol").getByText("No network and no seat").waitFor();
             window(page, "Carol").locator(".plug").click();
             assertThat(window(page, "Carol")).containsText("A1 is yours");
             assertThat(window(page, "Bob")).containsText("B1 is yours");
