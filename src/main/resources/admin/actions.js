@@ -6,7 +6,7 @@
  */
 import { post, UNREACHABLE } from "./api.js";
 import { byId, setText } from "./dom.js";
-import { text } from "./text.js";
+import { reasonOf, text } from "./text.js";
 
 /** @import { Text } from "./text.js" */
 
@@ -15,7 +15,7 @@ import { text } from "./text.js";
  * @property {Text} title
  * @property {Text} consequence
  * @property {string} verb the label of the button that confirms
- * @property {{ why?: boolean, ban?: boolean }} [asks] the fields that the dialog has
+ * @property {{ why?: boolean, ban?: boolean, risk?: boolean }} [asks] the fields that the dialog has
  */
 
 /**
@@ -57,6 +57,8 @@ function notify(outcome) {
  * Asks for confirmation and resolves to the answer. A close event is ignored if the dialog is open, because the event of an earlier
  * confirmation can arrive after the dialog has been reopened. The dialog keeps the operator's name for the next time, but not the reason.
  *
+ * A risk must be accepted with a separate checkbox, so that repeating the click or the key of the previous confirmation cannot accept it.
+ *
  * @param {Question} question
  * @returns {Promise<boolean>}
  */
@@ -67,6 +69,9 @@ function confirmed({ title, consequence, verb, asks = {} }) {
   byId("ban").value = "0";
   byId("ban").onchange = () => setText(byId("confirm-yes"), byId("ban").value === "0" ? verb : `${verb} and ban`);
   byId("reason").value = "";
+  byId("risk-field").hidden = !asks.risk;
+  byId("risk").checked = false;
+  byId("confirm-yes").disabled = Boolean(asks.risk);
   setText(byId("confirm-title"), title);
   setText(byId("confirm-text"), consequence);
   setText(byId("confirm-yes"), verb);
@@ -100,17 +105,19 @@ function answers({ asks = {} }) {
  * @returns {Promise<Outcome>}
  */
 async function send(action, body) {
-  const { verb, path, outcomeOf } = action;
+  const { title, path, outcomeOf } = action;
+  const verb = "banSeconds" in body ? "Ban" : action.verb;
   try {
     return outcomeOf(await post(path, body));
   } catch (error) {
     if (error.status === UNREACHABLE) return warning(`${verb}: the node did not respond, so the action may have taken effect.`);
-    if (error.status === OUTCOME_UNKNOWN) return warning(text`${verb} is unconfirmed: ${error.message}.`);
+    if (error.status === OUTCOME_UNKNOWN) return warning(text`${verb} is unconfirmed: ${reasonOf(error)}`);
     if (error.canForce) {
-      const override = { title: action.title, consequence: text`The node has refused this: ${error.message}.`, verb: `${verb} anyway` };
+      const consequence = text`The node has refused this: ${reasonOf(error)}`;
+      const override = { title, consequence, verb: `${verb} anyway`, asks: { risk: true } };
       if (await confirmed(override)) return send(action, { ...body, force: true });
     }
-    return { kind: "failed", message: text`${verb} failed: ${error.message}.` };
+    return { kind: "failed", message: text`${verb} failed: ${reasonOf(error)}` };
   }
 }
 
@@ -123,3 +130,8 @@ export async function run(action) {
 }
 
 byId("dismiss").addEventListener("click", () => notify());
+addEventListener("hashchange", () => notify());
+byId("risk").addEventListener("change", () => (byId("confirm-yes").disabled = !byId("risk").checked));
+// The rest of a double click, or a key that is still held, must not answer a dialog that has only just appeared.
+byId("confirm-yes").addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+byId("confirm").addEventListener("keydown", (event) => event.key === "Enter" && event.repeat && event.preventDefault());

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import { ACTED } from "./actions.js";
 import { apiPath, get, lockPath, NOT_FOUND, UNAUTHORIZED, UNREACHABLE } from "./api.js";
-import { byId, setText } from "./dom.js";
+import { byId, isComplete, setText, showFailure } from "./dom.js";
 import { LockView } from "./lock-view.js";
 import { askForToken, setUpLogin } from "./login.js";
 import { createOverview } from "./overview.js";
-import { text, trimmed } from "./text.js";
+import { exact, reasonOf, text, trimmed } from "./text.js";
 import { UserView } from "./user-view.js";
 import { hash } from "./views.js";
 
@@ -38,52 +38,55 @@ function currentView() {
   return { kind: "", isInvalid: true };
 }
 
-/** Loads a lock and returns a function that shows it. */
+const hasDetails = ({ kind }) => kind === "lock" || kind === "user";
+
+/** Loads a lock, and returns a function that shows it. A lock is either complete or cannot be loaded. */
 async function loadLock({ channelType, channel, lockName }) {
   const lock = { channelType, channel, lockName };
   const reply = await get(lockPath(lock)).catch((error) => {
     if (error.status !== NOT_FOUND) throw error;
     return { ...lock, history: [], holds: [] };
   });
-  return () => lockView.show(reply);
+  return { show: () => lockView.show(reply), isWhole: true };
 }
 
-/** Loads a user and returns a function that shows the user. */
+/** Loads a user, and returns a function that shows the user and whether all shards and nodes have answered. */
 async function loadUser({ userId }) {
   const replies = await Promise.all([
     get(apiPath("users/{userId}", { userId })),
     get("locks", { contains: userId, held: true, limit: USER_LOCKS_MAX }),
+    get("locks", { awaitedBy: userId, limit: USER_LOCKS_MAX }),
     get("channels", { writtenBy: userId, limit: USER_CHANNELS_MAX }),
   ]);
-  return () => userView.show(...replies);
+  return { show: () => userView.show(...replies), isWhole: isComplete(replies) };
 }
 
-/** Updates parts of the overview, which show their own failures. Resolves to those failures. */
-async function updateParts(parts, { kind, channelType, channel }) {
-  const results = await Promise.allSettled(parts.map((update) => update(kind === "channel" ? { channelType, channel } : {})));
-  return results.filter(({ status }) => status === "rejected").map(({ reason }) => reason);
+/** Updates parts of the overview, which show their own failures. */
+function updateParts(parts, { kind, channelType, channel }) {
+  return Promise.allSettled(parts.map((update) => update(kind === "channel" ? { channelType, channel } : {})));
 }
 
 function updateLists() {
   updateParts(overview.lists, currentView());
 }
 
-/** Updates the overview. Resolves to whether all its parts are up to date, and rejects if none is or the token is refused. */
+/** Updates the overview. Resolves to whether all its parts are complete, and rejects if none can be loaded or the token is refused. */
 async function updateOverview(view) {
   showSections(view);
-  const failures = await updateParts(overview.all, view);
+  const results = await updateParts(overview.all, view);
+  const failures = results.filter(({ status }) => status === "rejected").map(({ reason }) => reason);
   const refusal = failures.find(({ status }) => status === UNAUTHORIZED);
   if (refusal || failures.length === overview.all.length) throw refusal ?? failures[0];
-  return failures.length === 0;
+  return results.every(({ value }) => value);
 }
 
-/** Updates the view of a lock or a user, unless it is outdated by the time that its data arrives. Resolves to true. */
+/** Updates the view of a lock or a user, unless it is outdated by the time that its data arrives. Resolves to whether it is complete. */
 async function updateDetails(view, isOutdated) {
-  const show = await (view.kind === "lock" ? loadLock(view) : loadUser(view));
-  if (isOutdated()) return true;
+  const { show, isWhole } = await (view.kind === "lock" ? loadLock(view) : loadUser(view));
+  if (isOutdated()) return isWhole;
   show();
   showSections(view);
-  return true;
+  return isWhole;
 }
 
 /** Loads and shows the current view, and schedules the next refresh, unless another refresh has started meanwhile. */
@@ -93,19 +96,21 @@ async function refresh() {
   const isOutdated = () => thisRefresh !== lastRefresh;
   const view = currentView();
   try {
-    const isWhole = await (view.kind === "lock" || view.kind === "user" ? updateDetails(view, isOutdated) : updateOverview(view));
+    const isWhole = await (hasDetails(view) ? updateDetails(view, isOutdated) : updateOverview(view));
     if (isOutdated()) return;
     showConnected(isWhole);
   } catch (error) {
     if (isOutdated()) return;
     if (error.status === UNAUTHORIZED) return askForToken();
     showError(error);
+    if (hasDetails(view) && byId(view.kind).hidden) showUnloaded(view, error);
   }
   timer = setTimeout(refresh, REFRESH_MS);
 }
 
 function showSections({ kind, channel, isInvalid = false }) {
-  byId("overview").hidden = kind === "lock" || kind === "user";
+  byId("overview").hidden = hasDetails({ kind });
+  byId("unloaded").hidden = true;
   byId("lock").hidden = kind !== "lock";
   byId("user").hidden = kind !== "user";
   byId("attention-section").hidden = kind === "channel";
@@ -115,26 +120,33 @@ function showSections({ kind, channel, isInvalid = false }) {
   document.documentElement.dataset.ready = kind;
 }
 
+/** Takes the place of a lock or a user of which the page has no data. */
+function showUnloaded({ kind, channel, lockName, userId }, error) {
+  setText(byId("unloaded-title"), kind === "lock" ? text`${channel}/${exact(lockName)}` : text`${exact(userId)}`);
+  showFailure(byId("unloaded-why"), error);
+  byId("unloaded").hidden = false;
+}
+
 function showConnected(isWhole) {
   lastReplyMs = Date.now();
   document.body.classList.remove("stale");
-  setText(byId("link"), isWhole ? "Up to date" : "Some parts could not be loaded", isWhole ? "link" : "link bad");
+  setText(byId("link"), isWhole ? "Up to date" : "Some parts are incomplete", isWhole ? "link" : "link bad");
 }
 
 function showError(error) {
   document.body.classList.add("stale");
   const age = lastReplyMs ? `The data is from ${new Date(lastReplyMs).toLocaleTimeString()}. ` : "";
-  const reason = error.status === UNREACHABLE ? "Cannot reach the node" : text`The node refused the request: ${error.message}`;
-  setText(byId("link"), text`${reason}. ${age}Retrying …`, "link lost");
+  const reason = error.status === UNREACHABLE ? "Cannot reach the node." : text`The node refused the request: ${reasonOf(error)}`;
+  setText(byId("link"), text`${reason} ${age}Retrying …`, "link lost");
 }
 
 /** Hides the previous view at once: if the next one cannot be loaded, nobody must act on the previous lock or user by mistake. */
 async function navigate() {
-  for (const id of ["overview", "lock", "user"]) byId(id).hidden = true;
+  for (const id of ["overview", "lock", "user", "unloaded"]) byId(id).hidden = true;
   lastReplyMs = undefined;
   scrollTo(0, 0);
   await refresh();
-  byId(`${currentView().kind}-title`)?.focus();
+  byId(`${byId("unloaded").hidden ? currentView().kind : "unloaded"}-title`)?.focus();
 }
 
 byId("filter").addEventListener("submit", (event) => event.preventDefault());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { nodesOf, text, visible } from "./text.js";
+import { nodesOf, reasonOf, text, visible } from "./text.js";
 
 export const byId = (id) => document.getElementById(id);
 
@@ -26,6 +26,13 @@ export function setText(node, content, className = node.className) {
 /** @typedef {{ complete: boolean, missingShards: number[], silentNodes: string[] }} Gaps what a reply of the API lacks */
 
 /**
+ * Whether a reply, or each of several, has arrived and lacks nothing.
+ *
+ * @param {Partial<Gaps> | Partial<Gaps>[]} replies
+ */
+export const isComplete = (replies) => [replies].flat().every(({ complete }) => complete);
+
+/**
  * Shows which shards and nodes did not answer, or hides the element if the reply is complete.
  *
  * @param {HTMLElement} node
@@ -48,7 +55,7 @@ export function showGaps(node, reply) {
  */
 export function showFailure(node, error) {
   node.hidden = false;
-  setText(node, text`Could not be loaded: ${error.message}.`);
+  setText(node, text`Could not be loaded: ${reasonOf(error)}`);
 }
 
 /**
@@ -131,11 +138,12 @@ const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "short", timeStyle:
 
 export const time = (utcMs) => TIME.format(utcMs);
 
-/** Formats a duration in its two largest units. */
+/** Formats a duration in its two largest units, without the second if that is 0. */
 export function duration(ms) {
   const seconds = Math.max(0, Math.round(ms / 1000));
+  const both = (large, small, unit) => (small >= 1 ? `${large} ${Math.floor(small)} ${unit}` : large);
   if (seconds < 60) return `${seconds} s`;
-  if (seconds < 3600) return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
-  if (seconds < 86400) return `${Math.floor(seconds / 3600)} h ${Math.floor((seconds % 3600) / 60)} min`;
-  return `${Math.floor(seconds / 86400)} d ${Math.floor((seconds % 86400) / 3600)} h`;
+  if (seconds < 3600) return both(`${Math.floor(seconds / 60)} min`, seconds % 60, "s");
+  if (seconds < 86400) return both(`${Math.floor(seconds / 3600)} h`, (seconds % 3600) / 60, "min");
+  return both(`${Math.floor(seconds / 86400)} d`, (seconds % 86400) / 3600, "h");
 }

@@ -2,7 +2,7 @@
 import { done, run, warning } from "./actions.js";
 import { lockPath } from "./api.js";
 import { duration, el, setText, Table, time } from "./dom.js";
-import { counted, text } from "./text.js";
+import { counted, exact, text } from "./text.js";
 import { hash, link, moreButton, owners, ownerText } from "./views.js";
 
 /** The number of past owners that are shown at first. More rows would push the history off the screen. */
@@ -41,9 +41,9 @@ const EVENT_TEXTS = {
   REMOVED: (event) => text`removed by ${by(event)}${event.previousOwner ? text`, ${event.previousOwner} lost it` : ""}`,
 };
 
-/** The highest fencing token of a lock's owners, or 0 if it is free. An owner who comes later has a higher one. */
-const maxFencingToken = ({ owner, fencingToken, holders = [] }) =>
-  owner ? Math.max(fencingToken, ...holders.map((holder) => holder.fencingToken)) : 0;
+/** An owner who comes later has a higher fencing token than this. A leader of the previous release does not report `lastToken`. */
+const maxFencingToken = ({ lastToken = 0, fencingToken, holders = [] }) =>
+  Math.max(lastToken, fencingToken, ...holders.map((holder) => holder.fencingToken));
 
 /** Says that a list shows only the first of its entries; empty if it shows all. */
 const onlyFirst = ({ length }, total, noun) => (total > length ? `Only the first ${length} of ${counted(total, noun)} are shown.` : "");
@@ -68,16 +68,19 @@ export class LockView {
     this.name = el("h2.lock-name", { id: "lock-title", tabIndex: -1 });
     this.channel = el("a");
     this.ownerPage = el("a", {}, "More about this user");
+    this.absence = el("p.problem");
+    this.expiryLabel = el("span");
     const facts = [
       ["Owner", this.facts.owner],
       ["Note", this.facts.note],
       ["Since", this.facts.since],
       ["Fencing token", this.facts.token],
       ["Session", this.facts.session],
-      ["Expires", this.facts.expiry],
+      [this.expiryLabel, this.facts.expiry],
       ["Hold ends", this.facts.end],
       ["ttl", this.facts.ttl],
     ];
+    this.factList = el("dl.facts", {}, ...facts.flatMap(([label, value]) => [el("dt", {}, label), value]));
     const holders = el("div");
     this.sharing = el("div", { id: "holders" }, el("h3", {}, "Shared by"), holders);
     const queue = el("div");
@@ -86,7 +89,8 @@ export class LockView {
     parent.replaceChildren(
       el("p", {}, el("a", { href: "#/" }, "← All locks"), " · channel ", this.channel),
       this.name,
-      el("dl.facts", {}, ...facts.flatMap(([label, value]) => [el("dt", {}, label), value])),
+      this.absence,
+      this.factList,
       el("p.buttons", {}, ...Object.values(this.buttons), this.ownerPage),
       this.sharing,
       el("h3", {}, "Waiting"),
@@ -168,20 +172,25 @@ export class LockView {
   show({ channelType, channel, lockName, lock, history, holds }) {
     this.#key = { channelType, channel, lockName };
     this.#lock = lock;
-    setText(this.name, text`${lockName}`);
+    setText(this.name, text`${exact(lockName)}`);
     setText(this.channel, text`${channel} (${channelType})`);
     this.channel.href = hash("channel", channelType, channel);
     const isShared = lock?.holderCount > 1;
     const owner = isShared ? undefined : lock?.heldBy;
-    const absence = history.length + holds.length > 0 ? "the lock was removed" : "there is no such lock in this channel";
-    setText(this.facts.owner, ...(lock ? ownerText(lock) : [absence, "bad"]));
+    setText(this.absence, history.length + holds.length > 0 ? "The lock was removed." : "There is no such lock in this channel.");
+    this.absence.hidden = Boolean(lock);
+    this.factList.hidden = !lock;
+    if (lock) setText(this.facts.owner, ...ownerText(lock));
     setText(this.facts.note, (owner && lock.note) ?? "–");
     setText(this.facts.since, owner ? `${time(owner.since)}, ${duration(Date.now() - owner.since)} ago` : "–");
     setText(this.facts.token, owner ? lock.fencingToken : "–");
     const session = owner ? `${owner.sessionId} at ${owner.node || "an unknown node"}` : "–";
     setText(this.facts.session, owner?.takenBy ? text`a lease, taken by ${owner.takenBy}` : session);
     const isExpiring = lock?.expiresInMs !== undefined;
-    setText(this.facts.expiry, isExpiring ? `in ${duration(lock.expiresInMs)}` : "–", isExpiring ? "away" : "");
+    const isRemoval = isExpiring && !lock.owner;
+    setText(this.expiryLabel, isRemoval ? "Is removed" : "Expires");
+    const expiry = isExpiring ? `in ${duration(lock.expiresInMs)}${isRemoval ? ", if it stays unused" : ""}` : "–";
+    setText(this.facts.expiry, expiry, isExpiring && !isRemoval ? "away" : "");
     setText(this.facts.end, lock?.endsInMs ? `in ${duration(lock.endsInMs)}` : "–");
     setText(this.facts.ttl, lock ? `${lock.ttl} s` : "–");
     this.ownerPage.hidden = !owner;

@@ -90,6 +90,10 @@ paths:
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
         - { $ref: "#/components/parameters/find" }
+        - name: awaitedBy
+          in: query
+          description: Lists only locks that this user waits for.
+          schema: { type: string }
         - name: held
           in: query
           description: Lists only locks that have an owner.
@@ -478,7 +482,7 @@ components:
       in: query
       description: >-
         Instead of `contains`, a search for people. It ignores letter case and surrounding spaces, and also matches `CHANNEL/LOCK` and
-        waiters.
+        waiters. A leader of an earlier release finds only what `contains` finds, so its shard is among the `missingShards`.
       schema: { type: string, maxLength: 256 }
     after:
       name: after
@@ -510,8 +514,8 @@ components:
       type: integer
       minimum: 0
       description: >-
-        The highest fencing token of the owners that you have seen, or 0 if the lock was free. The status is 409 if somebody has acquired
-        the lock since. Of a shared lock, only the first 100 owners count.
+        The lock's `lastToken` as you have seen it, or 0 if the lock was free. The status is 409 if the lock has an owner, and somebody has
+        acquired it since.
     Complete:
       type: boolean
       description: >-
@@ -722,7 +726,8 @@ components:
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
         takenBy: { type: string, description: "The user who has asked for the lease, if the first owner has one." }
         heldBy: { $ref: "#/components/schemas/Party" }
-        expiresInMs: { type: integer, description: The time until the lock expires. Present only while its owner is offline. }
+        lastToken: { type: integer, description: "No grant of the lock has had a higher fencing token. Omitted if unknown." }
+        expiresInMs: { type: integer, description: "The time until an offline owner loses the lock, or until a free lock is removed." }
         endsInMs: { type: integer, description: How much longer the owner may keep the lock. Omitted if there is no limit. }
         queue:
           type: array
@@ -970,6 +975,7 @@ components:
       properties:
         changed: { $ref: "#/components/schemas/Changed" }
         disconnected: { type: integer, description: "The number of ended sessions." }
+        userId: { type: string, description: "The user of the session, if a `sessionId` was given and found." }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
@@ -1031,6 +1037,8 @@ components:
               result: { type: string, description: "Either `done`, `nothing changed`, or the reason for the failure." }
               owner: { type: string, description: Who lost the lock by a revocation or a removal. }
               holderCount: { type: integer, description: "How many sessions lost it, if it was shared." }
+              userId: { type: string, description: The user who was unblocked or whose session was disconnected. }
+              known: { type: boolean, description: Whether the service knew the user who was signed out. }
               force: { description: Whether the operator asked to override a refusal. }
               revokedBy: { type: string, description: "The name that the operator gave." }
               reason: { type: string, description: "The reason that the operator gave." }

@@ -6,7 +6,7 @@
  */
 import { get } from "./api.js";
 import { createCharts } from "./charts.js";
-import { byId, setText, showFailure, showGaps } from "./dom.js";
+import { byId, isComplete, setText, showFailure, showGaps } from "./dom.js";
 import { blocksTable, NEAR_LIMIT_PERCENT, usersTable } from "./user-view.js";
 import * as views from "./views.js";
 
@@ -24,11 +24,11 @@ const LIMIT_MAX = 500;
 const USERS_SHOWN = 10;
 
 /**
- * Returns a function that loads and shows a part, and rejects if the request fails. It ignores a reply if it has been called again
- * meanwhile.
+ * Returns a function that loads and shows a part, and resolves to whether the part is complete. It rejects if the request fails, and
+ * ignores a reply if it has been called again meanwhile.
  *
  * @param {Part} part
- * @returns {(scope: Scope) => Promise<void>}
+ * @returns {(scope: Scope) => Promise<boolean>}
  */
 function updater(part) {
   let latestCall = 0;
@@ -37,6 +37,7 @@ function updater(part) {
     try {
       const reply = await part.load(scope);
       if (call === latestCall) part.show(reply);
+      return isComplete(reply);
     } catch (error) {
       if (call === latestCall) part.showFailure(error);
       throw error;

@@ -8,12 +8,22 @@
 /** The characters that change the direction of writing, and the spaces without a width. */
 const INVISIBLE = /[\u061c\u200b\u200e\u200f\u202a-\u202e\u2060\u2066-\u2069\ufeff]/g;
 
+/** @param {string} character */
+const escaped = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+
 /**
  * Shows invisible characters as escapes, as the commands do.
  *
  * @param {unknown} value
  */
-export const visible = (value) => String(value).replace(INVISIBLE, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, "0")}`);
+export const visible = (value) => String(value).replace(INVISIBLE, escaped);
+
+/**
+ * Shows the spaces at the ends of a name as escapes, so that it cannot be taken for the name without them.
+ *
+ * @param {string} name
+ */
+export const exact = (name) => name.replace(/^\s+|\s+$/g, (spaces) => [...spaces].map(escaped).join(""));
 
 /** A text whose inserted values each have their own direction of writing. */
 class Sentence {
@@ -50,6 +60,13 @@ export function nodesOf(value) {
     isInserted ? Object.assign(document.createElement("bdi"), { textContent: visible(content) }) : content,
   );
 }
+
+/**
+ * The message of an error as the end of a sentence.
+ *
+ * @param {Error} error
+ */
+export const reasonOf = ({ message }) => (/[.?]$/.test(message) ? text`${message}` : text`${message}.`);
 
 /**
  * A number with its noun, such as "2 sessions".

@@ -2,13 +2,13 @@
 import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { el, setText, Table, time } from "./dom.js";
-import { counted, text } from "./text.js";
+import { counted, exact, text } from "./text.js";
 import { channelsTable, hash, link, locksTable } from "./views.js";
 
 /** A user who has reached this percentage of a limit needs attention. */
 export const NEAR_LIMIT_PERCENT = 80;
 
-const userColumn = { label: "User", node: ({ userId }) => link(userId, hash("user", userId)) };
+const userColumn = { label: "User", node: ({ userId }) => link(exact(userId), hash("user", userId)) };
 const count = (label, field) => ({ label, number: true, text: (user) => user[field].toLocaleString() });
 const size = (bytes) => (bytes < 2 ** 20 ? `${Math.ceil(bytes / 2 ** 10)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`);
 
@@ -26,7 +26,7 @@ export function usersTable(parent, caption, empty) {
     count("Sessions", "sessions"),
     count("Locks", "locks"),
     count("Waiting", "waiters"),
-    { label: "State", number: true, text: ({ bytes }) => size(bytes) },
+    { label: "Memory", number: true, text: ({ bytes }) => size(bytes) },
     count("Work", "work"),
     count("Refused", "refusals"),
     { label: "Nearest limit", text: nearestLimit },
@@ -49,7 +49,8 @@ const USAGE_COUNTS = ["sessions", "locks", "waiters", "bytes", "work", "refusals
 const UNKNOWN_USER = "No sessions, locks or storage of this user were found. Unless the user is offline, check the id.";
 
 function signOutOutcome({ block, sessions, known }) {
-  const { userId, bannedUntil } = block;
+  const { bannedUntil } = block;
+  const userId = exact(block.userId);
   const state = bannedUntil ? text`“${userId}” is banned until ${time(bannedUntil)}.` : text`“${userId}” is signed out.`;
   return known ? done(text`${state} ${counted(sessions, "session")} ended.`) : warning(text`${state} ${UNKNOWN_USER}`);
 }
@@ -60,6 +61,7 @@ export class UserView {
 
   constructor(parent) {
     const [usage, block, locks, channels] = [el("div"), el("div"), el("div"), el("div")];
+    const awaited = el("div", { id: "awaited" });
     this.name = el("h2.lock-name", { id: "user-title", tabIndex: -1 });
     this.unblock = el("button", { onclick: () => this.#unblock() }, "Unblock …");
     this.unknown = el("p.note", {}, UNKNOWN_USER);
@@ -76,6 +78,8 @@ export class UserView {
       el("h3", {}, "Locks"),
       this.moreLocks,
       locks,
+      el("h3", {}, "Waiting for"),
+      awaited,
       el("h3", {}, "Channels with storage that the user wrote"),
       channels,
       this.moreChannels,
@@ -83,14 +87,15 @@ export class UserView {
     this.usage = usersTable(usage, "Usage", "");
     this.block = blocksTable(block);
     this.locks = locksTable(locks);
+    this.awaited = locksTable(awaited, "Waiting for", "The user waits for no lock.");
     this.channels = channelsTable(channels);
   }
 
-  show(usage, locks, channels) {
+  show(usage, locks, awaited, channels) {
     const { user, block } = usage;
     const { userId } = user;
     this.#userId = userId;
-    setText(this.name, text`${userId}`);
+    setText(this.name, text`${exact(userId)}`);
     this.unknown.hidden = !usage.complete || Boolean(block) || USAGE_COUNTS.some((field) => user[field] > 0);
     this.unblock.disabled = !block;
     this.usage.show([user], usage);
@@ -98,13 +103,14 @@ export class UserView {
     const usersOf = ({ owner, takenBy, holders = [] }) => [owner, takenBy, ...holders.map((each) => each.userId)];
     this.locks.show(locks.locks.filter((lock) => usersOf(lock).includes(userId)), locks);
     this.moreLocks.hidden = !locks.next;
+    this.awaited.show(awaited.locks, awaited, awaited.next ? `Only the first ${awaited.locks.length} locks are shown.` : "");
     this.channels.show(channels.channels, channels);
     this.moreChannels.hidden = !channels.next;
   }
 
   #signOut() {
     run({
-      title: text`Sign “${this.#userId}” out?`,
+      title: text`Sign “${exact(this.#userId)}” out?`,
       consequence: "All sessions and waits end, and all locks are revoked, kept ones too. Tokens that were issued before now are refused.",
       verb: "Sign out",
       asks: { why: true, ban: true },
@@ -115,12 +121,12 @@ export class UserView {
 
   #unblock() {
     run({
-      title: text`Unblock “${this.#userId}”?`,
+      title: text`Unblock “${exact(this.#userId)}”?`,
       consequence: "Any ban ends, and earlier tokens are accepted again.",
       verb: "Unblock",
       path: apiPath("users/{userId}/unblock", { userId: this.#userId }),
       outcomeOf: ({ userId, changed }) =>
-        changed ? done(text`“${userId}” is unblocked.`) : warning(text`“${userId}” was not blocked, so nothing changed.`),
+        changed ? done(text`“${exact(userId)}” is unblocked.`) : warning(text`“${exact(userId)}” was not blocked, so nothing changed.`),
     });
   }
 }

@@ -2,7 +2,7 @@
 import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { byId, duration, el, setText, Table, time } from "./dom.js";
-import { counted, text } from "./text.js";
+import { counted, exact, text } from "./text.js";
 
 export const link = (label, href) => ({ node: el("a", { href }, label) });
 export const hash = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
@@ -27,8 +27,8 @@ const LOCK_COLUMNS = [
   { label: "Waiting", number: true, text: ({ waiters }) => [waiters, waiters ? "away" : "quiet"] },
 ];
 
-export function locksTable(parent) {
-  return new Table(parent, "Locks", LOCK_COLUMNS, place, "No matching locks.");
+export function locksTable(parent, caption = "Locks", empty = "No matching locks.") {
+  return new Table(parent, caption, LOCK_COLUMNS, place, empty);
 }
 
 /** A lock needs attention once it has been held for this long. */
@@ -122,24 +122,31 @@ const problemText = ({ reason, forMs }) => `${reason} (for ${duration(forMs)} so
 export const nodeRows = ({ nodes, complete }) =>
   nodes.map((node) => ({ ...node, complete })).sort((one, other) => one.node.localeCompare(other.node));
 
+const isDraining = ({ problems: all = [] }) => all.some(({ condition }) => condition === "draining");
+
+function drainText({ stoppable, whyNeeded, leads, connections }) {
+  if (!stoppable) return `draining, but not safe to stop: ${whyNeeded}`;
+  return leads + connections > 0 ? "draining: still handing over shards and clients" : "drained: safe to stop";
+}
+
 /** The text and CSS class for a node's state. Nodes of earlier releases do not report `problems`. */
-function nodeState({ answers, ready, status, why, problems: all = [], leaving, shards = [], complete }) {
+function nodeState(node) {
+  const { answers, ready, status, why, problems: all = [], leaving, shards = [], complete } = node;
   if (leaving && !complete) return ["leaving", "away"];
   if (leaving) return [shards.length ? `leaving: ${shards.length} replicas left to move` : "no replicas left: safe to stop", "away"];
   if (!answers) return [`no answer: ${why}`, "bad"];
+  if (isDraining(node)) return [drainText(node), "away"];
   if (!ready) return [`not ready: ${all.length ? all.map(problemText).join("; ") : why}`, "bad"];
   if (status === "limited") return [`limited: ${all.map(problemText).join("; ")}`, "away"];
   return all.some(({ condition }) => condition === "disk_slow") ? ["ready, but its disk is slow", "away"] : ["ready", "good"];
 }
-
-const isDraining = ({ condition }) => condition === "draining";
 
 const isFullyReady = ({ ready, status }) => ready && status !== "limited";
 
 /** A node's state without durations, which would change at each refresh and make a screen reader announce the text again. */
 const steadyState = (node) => {
   const reason = node.problems?.[0]?.condition === "grants_held" ? "granting no locks for now" : node.problems?.[0]?.reason;
-  return reason && !node.leaving ? `${node.status}: ${reason}` : nodeState(node)[0];
+  return reason && !node.leaving && !isDraining(node) ? `${node.status}: ${reason}` : nodeState(node)[0];
 };
 
 function drain(node) {
@@ -149,7 +156,10 @@ function drain(node) {
       "The node hands over its shards and disconnects its clients, which reconnect to other nodes. It serves no clients until it restarts.",
     verb: "Drain",
     path: apiPath("nodes/{node}/drain", { node }),
-    outcomeOf: ({ changed }) => (changed ? done(`${node} is draining.`) : warning(`${node} was already draining, so nothing changed.`)),
+    outcomeOf: ({ changed }) =>
+      changed
+        ? done(`${node} is draining. The list of nodes says when it is safe to stop.`)
+        : warning(`${node} was already draining, so nothing changed.`),
   });
 }
 
@@ -180,7 +190,7 @@ export function nodesTable() {
       { label: "Connections", number: true, text: ({ connections = "" }) => connections },
       { label: "Over HTTP", number: true, text: ({ httpConnections = "" }) => httpConnections },
       { label: "Clients, management", text: ({ clientsUrl = "", managementUrl = "" }) => `${clientsUrl} ${managementUrl}`.trim() },
-      { label: "", node: button("Drain", drain, ({ answers, problems: all = [] }) => !answers || all.some(isDraining)) },
+      { label: "", node: button("Drain", drain, (entry) => !entry.answers || isDraining(entry)) },
       { label: "", node: button("Remove", remove, ({ leaving }) => leaving) },
     ],
     ({ node, address }) => `${node} ${address}`,
@@ -220,7 +230,13 @@ function actionText({ action, banSeconds, force }) {
   return force ? `${name} (forced)` : name;
 }
 
+function targetText({ action, target, userId }) {
+  if (action === "disconnect" && userId) return text`user ${exact(userId)}, ${target}`;
+  return target.startsWith("user ") ? text`user ${exact(target.slice("user ".length))}` : exact(target);
+}
+
 function resultText(action) {
+  if (action.known === false) return ["done, but the user was unknown", "away"];
   if (action.result === "done") return [action.owner ? text`done: ${owners(action)} lost the lock` : "done", "good"];
   return [action.result, action.result === "nothing changed" ? "away" : "bad"];
 }
@@ -234,7 +250,7 @@ export function actionsTable() {
     [
       { label: "When", text: ({ timestamp }) => time(timestamp) },
       { label: "What", text: actionText },
-      { label: "To", text: ({ target }) => target },
+      { label: "To", text: targetText },
       { label: "Reason", text: ({ reason = "" }) => reason },
       { label: "Result", text: resultText },
       { label: "By", text: actorText },
@@ -248,15 +264,17 @@ export function actionsTable() {
 const WARNINGS = ["disk_slow", "other_cluster"];
 
 /** The problems of the shards, the worst first. */
-function shardProblems(shards, nodeCount) {
+function shardProblems(shards, nodes) {
+  const staying = nodes.filter(({ leaving }) => !leaving);
+  const advice = staying.some(({ answers }) => !answers) ? ": start the nodes that are down, or add one" : "";
   const withoutLeader = shards.filter(({ leader }) => leader === "").length;
   const replicas = shards.flatMap(({ replicas: all }) => all);
-  const thin = shards.filter(({ replicas: all }) => all.length < Math.min(REPLICAS, nodeCount)).length;
+  const thin = shards.filter(({ replicas: all }) => all.length < Math.min(REPLICAS, staying.length)).length;
   const behind = replicas.filter(({ lag }) => lag > LAG_MAX).length;
   const learning = replicas.filter(({ votes }) => !votes).length;
   return [
     withoutLeader > 0 && `${withoutLeader} of ${shards.length} shards have no leader: requests for their locks are refused.`,
-    thin > 0 && `${thin} shards are missing a replica: start the nodes that are down, or add one.`,
+    thin > 0 && `${thin} shards are missing a replica${advice}.`,
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
   ];
@@ -274,7 +292,7 @@ function problems(nodes, shards) {
   return [
     ...ofNodes,
     !nodes.majority && `${nodes.askedNode} cannot reach a quorum of nodes: start those that are down, or check the network.`,
-    ...(shards ? shardProblems(shards, nodes.size) : ["The state of the shards could not be loaded."]),
+    ...(shards ? shardProblems(shards, rows) : ["The state of the shards could not be loaded."]),
     rows.filter(({ leaving }) => !leaving).length === 2 && "With only two nodes, the failure of either stops all shards: add a third.",
     ...rows.flatMap(({ node, problems: all = [] }) =>
       all.filter(({ condition }) => WARNINGS.includes(condition)).map(({ reason }) => `${node}: ${reason}.`)

@@ -42,9 +42,9 @@ public final class GatewayUsers {
      * Ends sessions and revokes their locks. Their clients may log in again with the tokens that they have.
      *
      * @param filter gets the user id and the session id
-     * @return the number of sessions
+     * @return the user id of each ended session
      */
-    public Future<Integer> disconnect(BiPredicate<String, String> filter) {
+    public Future<List<String>> disconnect(BiPredicate<String, String> filter) {
         return gateway.onContext(() -> {
             List<ClientSession> matching = sessions.all().stream()
                     .filter(session -> !session.shards().isAwaitingLogout())
@@ -55,7 +55,8 @@ public final class GatewayUsers {
                 session.shards().uncertain().forEach(session.shards()::register);
                 presence.evict(session, new Revocation("", ""));
             }
-            return Future.succeededFuture(matching.size());
+            return Future.succeededFuture(
+                    matching.stream().map(ClientSession::userId).toList());
         });
     }
 

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,10 +123,15 @@ public final class OperatorView {
      *
      * @param owner null when the lock is free
      * @param removedInMillis the time until the free lock is removed; negative if no removal is scheduled
+     * @param lastToken an upper bound on the tokens of all grants that the lock has had; 0 if unknown
      * @param queue the first waiters
      */
     public record LockDetail(
-            LockSummary lock, @Nullable SessionSummary owner, long removedInMillis, List<SessionSummary> queue)
+            LockSummary lock,
+            @Nullable SessionSummary owner,
+            long removedInMillis,
+            long lastToken,
+            List<SessionSummary> queue)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -135,6 +141,9 @@ public final class OperatorView {
             }
             if (removedInMillis >= 0) {
                 out.number("expiresInMs", removedInMillis);
+            }
+            if (lastToken > 0) {
+                out.number("lastToken", lastToken);
             }
             out.list("queue", queue);
         }
@@ -227,9 +236,23 @@ public final class OperatorView {
     }
 
     public Listing locks(ListQuery query) {
+        return locks(query, lock -> true);
+    }
+
+    /** The locks that this user waits for when the search begins, including those for leases on behalf of others. */
+    public Listing locksAwaitedBy(String userId, ListQuery query) {
+        Set<Lock> awaited = Stream.concat(
+                        table.sessions.ofUser(userId).stream(), table.sessions.delegatedBy(userId).stream())
+                .flatMap(session -> session.waiters.values().stream())
+                .flatMap(waiter -> waiter.locks.stream())
+                .collect(Collectors.toSet());
+        return locks(query, awaited::contains);
+    }
+
+    private Listing locks(ListQuery query, Predicate<Lock> filter) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((!lock.isFree() || !query.heldOnly) && listing.text.matches(lock)) {
+                if ((!lock.isFree() || !query.heldOnly) && filter.test(lock) && listing.text.matches(lock)) {
                     listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
@@ -310,6 +333,7 @@ public final class OperatorView {
                         ? null
                         : sessionSummary(grant.session, grant.terms, grant.isOnline(), grant.sinceUtcMillis, ""),
                 removal == null ? -1 : Math.max(0, removal.dueMillis() - nowMillis),
+                lock.lastToken,
                 queue);
     }
 

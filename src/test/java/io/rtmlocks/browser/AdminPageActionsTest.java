@@ -3,6 +3,7 @@ package io.rtmlocks.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.rtmlocks.browser.AdminPages.confirm;
+import static io.rtmlocks.browser.AdminPages.force;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -10,8 +11,10 @@ import com.microsoft.playwright.Page;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.admin.AdminClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,8 +56,8 @@ class AdminPageActionsTest {
 
         assertThat(mallory.closeCode()).isEqualTo(1000);
         assertThat(page.locator("#outcome.done")).containsText("“mallory” is banned until");
-        page.getByText("← Overview").click();
-        assertThat(page.locator("#actions td[data-label=What]")).hasText("ban for 1 h 0 min");
+        page.locator("#user").getByText("← Overview").click();
+        assertThat(page.locator("#actions td[data-label=What]")).hasText("ban for 1 h");
     }
 
     @Test
@@ -65,12 +68,13 @@ class AdminPageActionsTest {
 
         ban(page);
 
-        assertThat(page.locator("#confirm")).containsText("did you mean 'mallory'?");
+        assertThat(page.locator("#confirm-text")).hasText(Pattern.compile("did you mean 'mallory'\\?$"));
         page.getByText("Cancel").click();
-        assertThat(page.locator("#outcome.failed")).containsText("Sign out failed");
+        assertThat(page.locator("#outcome.failed")).containsText("Ban failed");
 
         page.navigate(AdminPages.url(port) + "#/user/Mallory");
         assertThat(page.locator("#user-title")).hasText("Mallory");
+        assertThat(page.locator("#status")).isEmpty();
         ban(page);
         assertThat(page.locator("#outcome.warning"))
                 .containsText("No sessions, locks or storage of this user were found");
@@ -144,11 +148,57 @@ class AdminPageActionsTest {
         assertThat(page.locator("#confirm-no")).isFocused();
         alice.callLock("setLock", "l");
 
-        page.getByText("Drain anyway").click();
+        force(page);
 
         assertThat(alice.closeCode()).isEqualTo(1001);
         assertThat(page.locator("#actions")).containsText("drain (forced)");
+        assertThat(page.locator("#nodes")).containsText("draining, but not safe to stop");
         assertThat(page.locator("#nodes").getByLabel("Drain node-1")).isDisabled();
+    }
+
+    @Test
+    void repeatedClicksOrAHeldEnterKey_forceNothing() {
+        Page page = pages.open(port, "");
+        Locator yes = page.locator("#confirm-yes");
+        page.getByLabel("Drain node-1").click();
+        yes.focus();
+        page.keyboard().down("Enter");
+        assertThat(yes).hasText("Drain anyway");
+
+        page.keyboard().down("Enter");
+        page.keyboard().up("Enter");
+        yes.click(new Locator.ClickOptions().setForce(true).setClickCount(2));
+
+        assertThat(yes).isVisible();
+        assertThat(yes).isDisabled();
+        page.getByLabel("I accept this risk").check();
+        page.getByText("Cancel").click();
+        page.locator("#nodes").getByLabel("Drain node-1").click();
+        confirm(page);
+        assertThat(yes).hasText("Drain anyway");
+        assertThat(yes).isDisabled();
+        assertThat(new AdminClient(port).get("actions").encode()).doesNotContain("\"force\"");
+    }
+
+    @Test
+    void records_nameTheDisconnectedUser_andShowThatAnIdHadASpaceAndWasUnknown() {
+        share("alice");
+        Page page = pages.open(port, "lock/MESSAGE/c/l");
+        page.getByText("Disconnect the owner …").click();
+        confirm(page);
+        assertThat(page.locator("#status")).hasText("alice is disconnected.");
+        page.navigate(AdminPages.url(port) + "#/user/mallory%20");
+        assertThat(page.locator("#user-title")).hasText("mallory\\u0020");
+        ban(page);
+        force(page);
+        assertThat(page.locator("#outcome.warning")).isVisible();
+
+        page.locator("#user").getByText("← Overview").click();
+
+        Locator targets = page.locator("#actions td[data-label=To]");
+        assertThat(targets.first()).hasText("user mallory\\u0020");
+        assertThat(targets.last()).containsText("user alice, session ");
+        assertThat(page.locator("#actions td[data-label=Result]").first()).hasText("done, but the user was unknown");
     }
 
     @Test

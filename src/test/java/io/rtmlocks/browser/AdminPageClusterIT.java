@@ -3,6 +3,7 @@ package io.rtmlocks.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.rtmlocks.browser.AdminPages.confirm;
+import static io.rtmlocks.browser.AdminPages.force;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -72,12 +73,27 @@ class AdminPageClusterIT {
             assertThat(page.locator("#confirm-text")).containsText("the only running nodes would be [n0, n1]");
             PageChecks.takeScreenshotOfWindow(page, "admin-override");
 
-            page.getByText("Remove anyway").click();
+            force(page);
 
             assertThat(page.locator("#nodes")).containsText("safe to stop");
+            assertThat(page.locator("#verdict").innerText()).doesNotContain("nodes that are down");
             cluster.stop(2);
             assertThat(page.locator("#nodes tbody tr")).hasCount(2);
             assertThat(page.locator("#verdict")).containsText("With only two nodes");
+        }
+    }
+
+    @Test
+    void drainedNode_isCalledSafeToStop() {
+        try (RunningCluster cluster = RunningCluster.of(3, "cluster.shards", "2")) {
+            int port = cluster.node(0).managementPort();
+            await().until(() -> !new AdminClient(port).get("nodes").encode().contains("\"stoppable\":false"));
+            Page page = pages.open(port, "");
+
+            page.getByLabel("Drain n2").click();
+            confirm(page);
+
+            assertThat(page.locator("#verdict")).containsText("n2: drained: safe to stop.");
         }
     }
 
@@ -91,8 +107,16 @@ class AdminPageClusterIT {
             assertThat(page.locator("#verdict")).containsText("cannot reach a quorum");
             assertThat(page.locator("#verdict")).containsText("n1: no answer");
             PageChecks.takeScreenshot(page, "admin-no-quorum");
+            assertThat(page.locator("#link")).hasText("Some parts are incomplete");
+
+            page.navigate(AdminPages.url(port) + "#/lock/MESSAGE/c/l");
+            assertThat(page.locator("#unloaded-title")).hasText("c/l");
+            assertThat(page.locator("#unloaded")).containsText("the state of the lock is unknown");
+            assertThat(page.locator("#unloaded a")).isVisible();
 
             page.navigate(AdminPages.url(port) + "#/user/mallory");
+            assertThat(page.locator("#user")).containsText("Incomplete");
+            assertThat(page.locator("#link")).hasText("Some parts are incomplete");
             page.getByText("Sign out or ban …").click();
             page.getByLabel("Also ban the user").selectOption("3600");
             confirm(page);

@@ -72,6 +72,7 @@ class AdminPageTest {
         assertThat(page.locator("#locks").getByText("Incomplete: no answer from shards 3, 7 and node b."))
                 .isVisible();
         assertThat(page.getByText("No matching locks.").first()).isHidden();
+        assertThat(page.locator("#link")).hasText("Some parts are incomplete");
     }
 
     @Test
@@ -141,7 +142,7 @@ class AdminPageTest {
         page.locator("#confirm-yes").click();
 
         assertThat(page.locator("#status")).containsText("nothing changed");
-        assertThat(page.locator("#lock")).containsText("kept for dave for 15 min 0 s: its client logged out");
+        assertThat(page.locator("#lock")).containsText("kept for dave for 15 min: its client logged out");
         assertThat(page.locator("#lock")).not().containsText("lost it");
         page.getByText("← All locks").click();
         assertThat(page.locator("#actions td[data-label=Result]")).hasText("nothing changed");
@@ -291,6 +292,29 @@ class AdminPageTest {
     }
 
     @Test
+    void userWhoWaits_pageListsThoseLocks() {
+        RunningNode node = withLocks(startNode());
+        node.login("bobby").queueFor("printer");
+
+        Page page = pages.open(node.node().managementPort(), "user/bob");
+
+        assertThat(page.locator("#awaited td[data-label=Lock]")).hasText(new String[] {"seat-12"});
+        page.navigate(url(node) + "#/user/alice");
+        assertThat(page.getByText("The user waits for no lock.")).isVisible();
+    }
+
+    @Test
+    void freeTemporaryLock_saysWhenItIsRemoved() {
+        RunningNode node = withLocks(startNode());
+        alice.callLock("acquireLock", "brief", "create", true);
+        alice.callLock("releaseLock", "brief");
+
+        Page page = pages.open(node.node().managementPort(), "lock/MESSAGE/c/brief");
+
+        assertThat(page.locator("#lock .facts")).containsText(Pattern.compile("Is removed.*if it stays unused"));
+    }
+
+    @Test
     void refresh_keepsUnchangedRows() {
         Page page = open(withLocks(startNode()), new NewContextOptions());
         page.evaluate("document.querySelector('#locks tbody tr').marked = true");
@@ -416,7 +440,7 @@ class AdminPageTest {
         assertThat(page.locator("#locks tbody tr")).hasCount(3);
         assertThat(page.locator("#nodes tbody tr")).hasCount(1);
         assertThat(page.locator("#verdict")).containsText("The state of the shards could not be loaded");
-        assertThat(page.locator("#link")).hasText("Some parts could not be loaded");
+        assertThat(page.locator("#link")).hasText("Some parts are incomplete");
     }
 
     @Test
@@ -438,9 +462,10 @@ class AdminPageTest {
 
         Page page = pages.open(node.node().managementPort(), "lock/MESSAGE/c/never");
 
-        assertThat(page.locator("#lock .facts")).containsText("there is no such lock");
+        assertThat(page.getByText("There is no such lock in this channel.")).isVisible();
+        assertThat(page.locator("#lock .facts")).isHidden();
         page.navigate(url(node) + "#/lock/MESSAGE/c/free");
-        assertThat(page.locator("#lock .facts")).containsText("the lock was removed");
+        assertThat(page.getByText("The lock was removed.")).isVisible();
     }
 
     @Test

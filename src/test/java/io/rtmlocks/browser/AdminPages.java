@@ -51,6 +51,12 @@ final class AdminPages implements AutoCloseable {
         page.locator("#confirm-yes").click();
     }
 
+    /** Overrides the refusal that the open dialog shows. */
+    static void force(Page page) {
+        page.getByLabel("I accept this risk").check();
+        confirm(page);
+    }
+
     @Override
     public void close() {
         windows.forEach(BrowserContext::close);

@@ -259,7 +259,8 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** An operator ends all sessions. Returns their number. */
     int disconnectAll() {
-        return Futures.await(gateway.users().disconnect((userId, sessionId) -> true));
+        return Futures.await(gateway.users().disconnect((userId, sessionId) -> true))
+                .size();
     }
 
     /** The node is about to stop, and closes all connections. */

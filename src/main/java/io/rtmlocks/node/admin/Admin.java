@@ -191,7 +191,7 @@ public final class Admin implements Handler<HttpServerRequest> {
                 users.signOut(request.userId(), request.banSeconds(), request.revocation(), request.isForced());
             case UNBLOCK -> users.unblock(request.userId());
             case DELETE_STORAGE -> cluster.deleteStorage(request.channel());
-            case LOCKS -> cluster.list(Kind.LOCKS, request.listFilter());
+            case LOCKS -> cluster.locks(request.listFilter());
             case LOCK -> cluster.lock(request.lock());
             case ACTIONS -> cluster.actions();
             case REVOKE -> lockActions.revoke(request.lock(), request.body());

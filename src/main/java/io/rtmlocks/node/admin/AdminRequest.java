@@ -37,7 +37,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private static final int LIMIT_MAX = 500;
     private static final String NAME_IN_QUERY = "_";
     private static final List<String> LIST_PARAMETERS =
-            List.of("channel", "channelType", "contains", "find", "held", "writtenBy", "after", "limit");
+            List.of("channel", "channelType", "contains", "find", "held", "writtenBy", "awaitedBy", "after", "limit");
 
     /**
      * Reads the body of a request, with a limit for its size and for the time it takes.
@@ -220,6 +220,10 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         if (author != null && route != AdminRoute.CHANNELS) {
             throw AdminException.badRequest("only channels can be selected with writtenBy");
         }
+        String waiter = queryParameters.get("awaitedBy");
+        if (waiter != null && route != AdminRoute.LOCKS) {
+            throw AdminException.badRequest("only locks can be selected with awaitedBy");
+        }
         boolean isLoose = queryParameters.contains("find");
         if (isLoose && queryParameters.contains("contains")) {
             throw AdminException.badRequest("use either contains or find");
@@ -230,6 +234,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
                 .put("loose", isLoose)
                 .put("held", booleanParameter("held"))
                 .put("writtenBy", author == null ? null : legalName("writtenBy", author))
+                .put("awaitedBy", waiter == null ? null : legalName("awaitedBy", waiter))
                 .put("after", cursor())
                 .put("limit", limit());
     }

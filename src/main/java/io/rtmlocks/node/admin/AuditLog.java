@@ -32,10 +32,10 @@ final class AuditLog {
         this.utcMillis = utcMillis;
     }
 
-    /** What to record of a successful action's reply: whether the action changed anything, and who lost a lock by it. */
+    /** What to record of a successful action's reply: whether the action changed anything, and whom it affected. */
     static JsonObject outcomeOf(JsonObject reply) {
         JsonObject outcome = JsonObject.of("result", reply.getBoolean("changed", true) ? "done" : "nothing changed");
-        Stream.of("owner", "holderCount")
+        Stream.of("owner", "holderCount", "userId", "known")
                 .filter(reply::containsKey)
                 .forEach(field -> outcome.put(field, reply.getValue(field)));
         return outcome;

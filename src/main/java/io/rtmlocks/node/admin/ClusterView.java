@@ -17,7 +17,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -197,6 +199,10 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return list(filter.getString("writtenBy") == null ? Kind.CHANNELS : Kind.CHANNELS_OF_AUTHOR, filter);
     }
 
+    Future<JsonObject> locks(JsonObject filter) {
+        return list(filter.getString("awaitedBy") == null ? Kind.LOCKS : Kind.LOCKS_OF_WAITER, filter);
+    }
+
     /** The locks in a deadlock, those with the longest queues, and those that have been held longest, with waiters and at all. */
     Future<JsonObject> attention() {
         Comparator<JsonObject> byQueue = Comparator.comparing(lock -> -lock.getInteger("waiters"));
@@ -236,15 +242,31 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
-    Future<JsonObject> list(Kind kind, JsonObject filter) {
+    private Future<JsonObject> list(Kind kind, JsonObject filter) {
         int limit = filter.getInteger("limit");
         JsonObject onlyChannel = filter.getJsonObject("in");
+        IntPredicate isNeeded = shard -> onlyChannel == null || shard == shardOf(onlyChannel);
+        boolean isLoose = filter.getBoolean("loose", false)
+                && !filter.getString("contains").isEmpty();
+        String name = kind == Kind.LOCKS || kind == Kind.LOCKS_OF_WAITER ? "locks" : "channels";
         return queries.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
                 .map(replies -> {
-                    Gaps gaps = replies.ofShards(shard -> onlyChannel == null || shard == shardOf(onlyChannel));
-                    return gaps.addTo(page(replies, kind == Kind.LOCKS ? "locks" : "channels", limit))
-                            .put("shardsWithoutLeader", gaps.missingShards().size());
+                    Gaps unled = replies.ofShards(isNeeded);
+                    Gaps gaps = isLoose
+                            ? unled.plus(replies.lacking(isNeeded.and(matchedExactly(replies)::contains)))
+                            : unled;
+                    return gaps.addTo(page(replies, name, limit))
+                            .put("shardsWithoutLeader", unled.missingShards().size());
                 });
+    }
+
+    /** The shards with a leader of the previous release, which takes a loose search for an exact one and so may find too little. */
+    private static Set<Integer> matchedExactly(Replies replies) {
+        return replicasByShard(replies).values().stream()
+                .map(ClusterView::currentLeader)
+                .filter(leader -> isLeader(leader) && !leader.getBoolean("matchesLoosely", false))
+                .map(leader -> leader.getInteger("shard"))
+                .collect(Collectors.toSet());
     }
 
     private static JsonObject page(Replies replies, String name, int limit) {

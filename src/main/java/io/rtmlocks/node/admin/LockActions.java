@@ -33,7 +33,7 @@ record LockActions(ClusterView cluster) {
         List<Owner> owners = ownersOf(leader.lock());
         JsonObject parameters = fields.copy();
         if (parameters.remove("maxFencingToken") instanceof Number max) {
-            requireNoNewOwner(owners, max.longValue());
+            requireNoNewOwner(leader.lock(), max.longValue());
             if (owners.isEmpty()) {
                 throw refusal("nobody owns the lock");
             }
@@ -78,7 +78,7 @@ record LockActions(ClusterView cluster) {
 
     private static JsonObject removalGuard(Leader leader, long maxFencingToken) {
         List<Owner> owners = ownersOf(leader.lock());
-        requireNoNewOwner(owners, maxFencingToken);
+        requireNoNewOwner(leader.lock(), maxFencingToken);
         if (owners.isEmpty()) {
             return JsonObject.of("onlyIfFree", true);
         }
@@ -103,11 +103,22 @@ record LockActions(ClusterView cluster) {
                 : List.of(new Owner(lock.getString("owner"), lock.getLong("fencingToken")));
     }
 
-    private static void requireNoNewOwner(List<Owner> owners, long maxFencingToken) {
+    /** The details do not list all owners of a widely shared lock, and those from a leader of the previous release lack the last token. */
+    private static void requireNoNewOwner(@Nullable JsonObject lock, long maxFencingToken) {
+        List<Owner> owners = ownersOf(lock);
+        if (lock == null || owners.isEmpty()) {
+            return;
+        }
         for (Owner owner : owners) {
             if (owner.fencingToken > maxFencingToken) {
                 throw refusal("'" + owner.userId + "' has acquired the lock in the meantime");
             }
+        }
+        if (lock.getLong("lastToken", 0L) > maxFencingToken) {
+            throw refusal("somebody has acquired the lock in the meantime");
+        }
+        if (!lock.containsKey("lastToken") && lock.getInteger("holderCount", 1) > owners.size()) {
+            throw refusal("the lock has too many owners to check for a new one until all nodes are upgraded");
         }
     }
 

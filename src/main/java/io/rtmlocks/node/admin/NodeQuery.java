@@ -22,6 +22,8 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         LOCK,
         /** The channels whose storage has an item that a given user wrote. */
         CHANNELS_OF_AUTHOR,
+        /** The locks that a given user waits for. */
+        LOCKS_OF_WAITER,
         /** The locks that an operator should see first. */
         ATTENTION,
         /** The node's {@link Activity}. */

@@ -61,6 +61,8 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 Metadata.ANY_REVISION,
                                 new Request.LockGuard("", 0, false, "")));
             case LOCKS -> listEntries(view -> view.locks(query.listFilter()));
+            case LOCKS_OF_WAITER ->
+                listEntries(view -> view.locksAwaitedBy(query.optionalText("awaitedBy"), query.listFilter()));
             case LOCK -> queryShard(query, shard -> Future.succeededFuture(lockDetails(shard, query)));
             case ACTIONS -> Future.succeededFuture(new JsonObject().put("actions", auditLog.all()));
             case REVOKE ->
@@ -166,7 +168,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         Future<List<Described>> entries = shard.leadingTerm() == 0
                 ? Future.succeededFuture(List.of())
                 : shard.search(listingOf.apply(shard.view()));
-        return entries.map(found -> replica.put("entries", json(found)));
+        return entries.map(found -> replica.put("entries", json(found)).put("matchesLoosely", true));
     }
 
     private Future<List<JsonObject>> queryReplicas(Function<ShardVerticle, JsonObject> query) {
@@ -237,8 +239,11 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         return Future.all(node.gateways().stream()
                         .map(gateway -> gateway.disconnect(filter))
                         .toList())
-                .map(counts -> JsonObject.of(
-                        "disconnected", counts.<Integer>list().stream().reduce(0, Integer::sum)));
+                .map(all ->
+                        all.<List<String>>list().stream().flatMap(List::stream).toList())
+                .map(userIds -> userIds.isEmpty()
+                        ? JsonObject.of("disconnected", 0)
+                        : JsonObject.of("disconnected", userIds.size(), "userId", userIds.get(0)));
     }
 
     /** Matches all sessions of a user, or the session with an id. */

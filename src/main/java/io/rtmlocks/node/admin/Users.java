@@ -101,23 +101,32 @@ record Users(AdminNode node, NodeQueries queries) {
                 .recover(failure -> Future.failedFuture(new AdminException(503, String.valueOf(failure.getMessage()))));
     }
 
-    /** The reply says whether the service knew the user. If it did not, the user is offline, or the id is mistyped. */
+    /**
+     * The reply says whether the service knew the user. If it did not, the user is offline, or the id is mistyped. A node that hangs delays
+     * that answer, so the block waits for it only if the id looks mistyped.
+     */
     Future<JsonObject> signOut(String userId, long banSeconds, Revocation revocation, boolean isForced) {
-        return usageOf(List.of(userId)).compose(usage -> {
-            boolean isKnown =
-                    UserUsage.hasAnything(UserUsage.merge(usage).getOrDefault(userId, UserUsage.nothing(userId)));
-            if (!isKnown && !isForced && !PastedText.trim(userId).equals(userId)) {
-                throw AdminException.unlessForced("the user id begins or ends with a space or an invisible character,"
-                        + " and the service knows no such user: did you mean '" + PastedText.trim(userId) + "'?");
-            }
-            return block(userId, TimeUnit.SECONDS.toMillis(banSeconds), revocation, true)
-                    .map(done -> done.sessions
+        Future<Boolean> known = usageOf(List.of(userId))
+                .map(usage ->
+                        UserUsage.hasAnything(UserUsage.merge(usage).getOrDefault(userId, UserUsage.nothing(userId))));
+        Future<Void> checked = isForced || PastedText.trim(userId).equals(userId)
+                ? Future.succeededFuture()
+                : known.compose(isKnown -> isKnown ? Future.succeededFuture() : Future.failedFuture(mistyped(userId)));
+        return checked.compose(any -> block(userId, TimeUnit.SECONDS.toMillis(banSeconds), revocation, true))
+                .compose(done -> known.map(isKnown -> {
+                    int sessions = sum(done.sessions, "sessions");
+                    return done.sessions
                             .ofNodes()
                             .addTo(new JsonObject()
-                                    .put("sessions", sum(done.sessions, "sessions"))
-                                    .put("known", isKnown)
-                                    .put("block", json(blockOf(done.result)))));
-        });
+                                    .put("sessions", sessions)
+                                    .put("known", isKnown || sessions > 0)
+                                    .put("block", json(blockOf(done.result))));
+                }));
+    }
+
+    private static AdminException mistyped(String userId) {
+        return AdminException.unlessForced("the user id begins or ends with a space or an invisible character,"
+                + " and the service knows no such user: did you mean '" + PastedText.trim(userId) + "'?");
     }
 
     private Future<SignedOut> block(String userId, long banMillis, Revocation revocation, boolean isStrict) {
@@ -202,8 +211,12 @@ record Users(AdminNode node, NodeQueries queries) {
             if (!isFound) {
                 replies.ofNodes().requireNone(504, "sessions may be left there: repeat the request");
             }
+            JsonObject body = disconnected(replies, "disconnected").put("changed", sum(replies, "disconnected") > 0);
+            replies.byAddress().values().stream()
+                    .filter(reply -> isFound && reply.containsKey("userId"))
+                    .forEach(reply -> body.put("userId", reply.getString("userId")));
             return requireAllShards(504, "the locks of the ended sessions may not be revoked yet: check them")
-                    .map(disconnected(replies, "disconnected").put("changed", sum(replies, "disconnected") > 0));
+                    .map(body);
         });
     }
 

@@ -59,6 +59,30 @@ class LockActionsTest {
                         done -> assertThat(done).containsEntry("owner", "alice").containsEntry("holderCount", 2));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"revoke", "remove"})
+    void ownerJoinsBeyondTheListedOnes_actionIsRefused(String action) {
+        for (int i = 0; i < 100; i++) {
+            acquire(node.login("reader-" + i), "shared");
+        }
+        long seen = lock().getLong("lastToken");
+        long latest = acquire(node.login("late"), "shared");
+
+        assertThat(post(action, "maxFencingToken", seen).error()).contains("acquired the lock in the meantime");
+
+        assertThat(lock().getLong("lastToken")).isEqualTo(latest);
+        assertThat(post(action, "maxFencingToken", latest).status()).isEqualTo(200);
+    }
+
+    @Test
+    void leaderOfThePreviousRelease_listsNotAllOwners_guardedActionIsRefused() {
+        long token = acquire(node.login("alice"), "shared");
+        changeReports(
+                report -> report.getJsonObject("lock").put("holderCount", 101).remove("lastToken"));
+
+        assertThat(post("remove", "maxFencingToken", token).error()).contains("until all nodes are upgraded");
+    }
+
     @Test
     void operatorsAction_leavesNoSession() {
         assertThat(post("remove", "maxFencingToken", 0).status()).isEqualTo(404);

@@ -9,6 +9,7 @@ import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -146,6 +147,32 @@ class SignOutApiTest {
         assertThat(operator.post("users/mallory%20/sign-out", JsonObject.of("force", true))
                         .getBoolean("known"))
                 .isFalse();
+    }
+
+    /** The query for the user's usage is held back until the sign-out has begun. If the sign-out waited for it, it would time out. */
+    @Test
+    void signOut_doesNotWaitForTheUsersUsage() {
+        start("2");
+        TestClient mallory = login("mallory", signed(token("mallory", 600)));
+        mallory.callLock("acquireLock", "l", "create", true, "keepSeconds", 900);
+        mallory.call("logout");
+        Promise<Void> begun = Promise.promise();
+        node.vertx().eventBus().addOutboundInterceptor(delivery -> {
+            String kind = delivery.body() instanceof JsonObject body ? body.getString("kind", "") : "";
+            if (kind.equals("USERS")) {
+                begun.future().onSuccess(any -> delivery.next());
+                return;
+            }
+            if (kind.equals("SESSIONS")) {
+                begun.tryComplete();
+            }
+            delivery.next();
+        });
+
+        JsonObject reply = operator.post("users/mallory/sign-out", new JsonObject());
+
+        assertThat(reply.getInteger("sessions")).isZero();
+        assertThat(reply.getBoolean("known")).isTrue();
     }
 
     @Test
