@@ -285,5 +285,97 @@ test(
   }),
 );
 
+const textOf = (value) => [{ key: "text", value }];
+const storedText = async (rtm) => (await rtm.storage.getChannelMetadata(DOC)).metadata.text?.value;
+
+/** Alice owns the lock, and has an unanswered call for it, which holds back a commit, a removal or a revocation. */
+const behindACall = (story) =>
+  inMemory(async (world) => {
+    await world.alice.lock.acquireLock({ ...DOC, create: true });
+    world.alice.lock.setLock({ ...DOC, ifExists: "keep" });
+    await story(world);
+  });
+
+test(
+  "logout_followsAHeldBackCommit",
+  behindACall(async ({ alice, bob }) => {
+    const committed = outcomeOf(alice.lock.commitLock({ ...DOC, storage: textOf("last") }));
+    await alice.logout();
+    assert.deepEqual([await committed, await storedText(bob)], ["ok", "last"]);
+  }),
+);
+
+test(
+  "logout_followsAHeldBackRemoval",
+  behindACall(async ({ alice, look }) => {
+    const outcomes = [alice.lock.releaseLock(DOC), alice.lock.removeLock({ ...DOC, onlyIfFree: true })].map(outcomeOf);
+    await alice.logout();
+    assert.deepEqual([await Promise.all(outcomes), await look()], [["ok", "ok"], undefined]);
+  }),
+);
+
+test(
+  "release_followsAHeldBackRevocation_soTheNextOwnerKeepsTheLock",
+  behindACall(async ({ advance, alice, bob, ownerNow }) => {
+    bob.lock.acquireLock({ ...DOC, retry: true });
+    [alice.lock.revokeLock(DOC), alice.lock.releaseLock(DOC)].forEach(outcomeOf);
+    await advance(1000);
+    assert.equal(await ownerNow(), "bob");
+  }),
+);
+
+test(
+  "guardedWrite_followsAHeldBackCommitAndAcquire_andPrecedesTheRelease",
+  behindACall(async ({ alice, bob, ownerNow }) => {
+    const [committed, , written] = [
+      alice.lock.commitLock({ ...DOC, storage: textOf("first") }),
+      alice.lock.acquireLock({ ...DOC, retry: true }),
+      alice.storage.setChannelMetadata({ ...DOC, data: textOf("second") }),
+    ].map(outcomeOf);
+    await alice.lock.releaseLock(DOC);
+    assert.deepEqual([await committed, await written, await storedText(bob), await ownerNow()], ["ok", "ok", "second", ""]);
+  }),
+);
+
+test(
+  "readsAndUnguardedWrites_followAHeldBackCommit",
+  behindACall(async ({ alice }) => {
+    alice.lock.commitLock({ ...DOC, storage: textOf("first") });
+    const first = storedText(alice);
+    alice.storage.setChannelMetadata({ channel: DOC.channel, data: textOf("second") });
+    assert.deepEqual(await Promise.all([first, storedText(alice)]), ["first", "second"]);
+  }),
+);
+
+test(
+  "pageThatIsLeft_sendsItsHeldBackCalls",
+  inWorld(async (world) => {
+    const page = await world.page();
+    const rtm = await page.loggedIn();
+    [rtm.lock.setLock(LOCK), rtm.lock.commitLock(LOCK), rtm.lock.removeLock(LOCK)].forEach(outcomeOf);
+    await turn();
+    world.last.expect("setLock");
+    world.last.expectNothing();
+    page.fire("pagehide", { persisted: false });
+    await turn();
+    for (const op of ["commitLock", "removeLock"]) world.last.expect(op);
+  }),
+);
+
+test(
+  "refusedPing_behindAQueuedAcquire_isRepeatedAfterAPause",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    [rtm.lock.acquireLock({ ...LOCK, retry: true }), rtm.lock.removeLock(LOCK)].forEach(outcomeOf);
+    await turn();
+    world.last.expect("acquireLock");
+    await world.last.refuse(world.last.expect("ping"), RATE_LIMITED);
+    world.last.expectNothing();
+    await world.time.advance(2000);
+    await world.last.reply(world.last.expect("ping"));
+    world.last.expect("removeLock");
+  }),
+);
+
 test("randomCalls_withRandomRefusals_leaveWhatTheyLeaveInTheirOrder", () =>
   forEachSeed(ORDER_SEEDS, (seed) => new OrderSimulation(seed, sdkOfPage, process.env.RTM_TRACE && console.log).run()));

@@ -160,6 +160,7 @@ export function createSession(options, emit) {
     onHiding: () => tellAll(listeners.hidden),
     onLeaving: () => tellAll(listeners.leaving),
     onHidden() {
+      requests.flush();
       // Close the connection first, so that no releases are sent: the next page may want these locks.
       if (!connection.isOff()) connection.leave(grants.isAnyStated());
       lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN"));
@@ -486,6 +487,7 @@ export function createSession(options, emit) {
     lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
     if (lastSaves.length) await Promise.all(lastSaves);
+    requests.flush();
     end("LOGOUT");
     for (const request of requests.all()) if (request.op === "acquireLock") requests.abandon(request, "logged out", true);
     const isKnown = loginReply && !connection.isOff();

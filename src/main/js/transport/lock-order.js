@@ -5,9 +5,16 @@
  *
  * | a request | waits while an earlier request for its lock |
  * | --- | --- |
- * | a release or a cancellation | is a commit, or a refused release |
+ * | a cancellation | is a commit |
+ * | a release | is a removal, a revocation, a commit, or a refused release |
+ * | a guarded write | is a removal, a revocation or a commit, or an acquire or release that is refused or waiting |
  * | a removal, a revocation or a commit | may still be refused |
  * | any other, and any repeat | is refused, or is waiting too |
+ *
+ * A channel's storage is shared by its locks. So its reads, writes and commits also wait for a commit to it that is refused or waiting. A
+ * read or write that waits is overtaken neither by them, nor by a request that frees a lock of the channel. It is never repeated here.
+ *
+ * At a logout, or when the page is left, there is no time to wait for replies: whatever is waiting leaves at once, in its order.
  *
  * A request counts as *refused* from a temporary refusal until its reply. An acquire with `retry` may be queued for hours, so it counts as
  * refused only until it has been sent again. The service does not acknowledge a wait either. But a node refuses a request before it answers
@@ -20,7 +27,7 @@
  * @format
  */
 import { BUSY, causeOf } from "../base/errors.js";
-import { keysOf } from "../base/lock-ref.js";
+import { channelKeyOf, keysOf } from "../base/lock-ref.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Request } from "./requests.js" */
 
@@ -42,13 +49,16 @@ const UNDONE_BY = {
 
 const UNREPEATABLE = ["removeLock", "revokeLock", "commitLock"];
 const URGENT = ["releaseLock", "cancelAcquire"];
+const FREEING = ["releaseLock", ...UNREPEATABLE];
 
 /** The causes with which an acquire is refused, instead of being queued, because of what the session owns. */
 const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
 /**
  * @typedef {object} Place
- * @property {string[]} keys the locks that the request changes
+ * @property {string[]} keys the locks that the request changes, or that guard it
+ * @property {Set<Request>} followers the requests that wait for it because of the channel's storage
+ * @property {boolean} [isFlushed] it waits for nothing
  * @property {boolean} isRefused
  * @property {boolean} isHeldBack it is due, and waits for an earlier request
  * @property {boolean} keepsTurn it has been sent before, so it does not overtake again, even if it is urgent
@@ -58,6 +68,11 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
  */
 
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
+const isStorageCall = (/** @type {Request} */ { op }) => op.endsWith("ChannelMetadata");
+const usesStorage = (/** @type {Request} */ request) => isStorageCall(request) || (request.op === "commitLock" && !!request.fields.storage);
+
+/** @param {Request} request */
+const lockKeysOf = (request) => (isStorageCall(request) && !request.fields.lockName ? [] : [...new Set(keysOf(request.fields))]);
 
 /** Whether this reply says that its request has changed nothing. @param {Json} reply */
 export const hadNoEffect = (reply) => !!reply.errorCode || reply.cancelled === false;
@@ -71,6 +86,8 @@ export function createLockOrder(transmit, sendPing) {
   const places = new Map();
   /** The pending requests of each lock, oldest first. @type {Map<string, Request[]>} */
   const queues = new Map();
+  /** The pending requests that use the storage of each channel, oldest first. @type {Map<string, Set<Request>>} */
+  const storageUsers = new Map();
 
   /** @param {Request} request @param {(queue: Request[], index: number) => Request[]} pick */
   const neighbours = (request, pick) => {
@@ -94,7 +111,9 @@ export function createLockOrder(transmit, sendPing) {
         .filter(isHeldBack)
         .slice(0, 1),
     );
-    for (const each of next) queueMicrotask(() => isHeldBack(each) && transmit(each));
+    const followers = places.get(request)?.followers;
+    for (const each of [...next, ...(followers ?? [])]) queueMicrotask(() => isHeldBack(each) && transmit(each));
+    followers?.clear();
   };
 
   /** Finds out whether the service has admitted an acquire that may be queued. @param {Request} acquire */
@@ -111,10 +130,22 @@ export function createLockOrder(transmit, sendPing) {
   };
 
   /** The table at the top. @param {Request} request @param {Place} place @returns {(earlier: Request) => boolean} */
-  const blockerTestOf = ({ op }, { keepsTurn }) => {
-    if (UNREPEATABLE.includes(op)) return mayBeRefused;
+  const blockerTestOf = (request, { keepsTurn }) => {
+    const { op } = request;
+    if (isStorageCall(request))
+      return (earlier) => UNREPEATABLE.includes(earlier.op) || (["acquireLock", "releaseLock"].includes(earlier.op) && isPostponed(earlier));
+    if (UNREPEATABLE.includes(op)) return (earlier) => !isStorageCall(earlier) && mayBeRefused(earlier);
     if (!URGENT.includes(op) || keepsTurn) return isPostponed;
-    return (earlier) => earlier.op === "commitLock" || (op === "releaseLock" && earlier.op === op && isRefused(earlier));
+    if (op === "cancelAcquire") return (earlier) => earlier.op === "commitLock";
+    return (earlier) => UNREPEATABLE.includes(earlier.op) || (earlier.op === op && isRefused(earlier));
+  };
+
+  /** The latest request for which this one has to wait because of the channel's storage. @param {Request} request */
+  const storageBlockerOf = (request) => {
+    if (!usesStorage(request) && !FREEING.includes(request.op)) return undefined;
+    const blocks = (/** @type {Request} */ other) =>
+      other.serial < request.serial && isPostponed(other) && (usesStorage(request) || isStorageCall(other));
+    return [...(storageUsers.get(channelKeyOf(request.fields)) ?? [])].filter(blocks).at(-1);
   };
 
   return {
@@ -124,9 +155,11 @@ export function createLockOrder(transmit, sendPing) {
 
     /** @param {Request} request */
     add(request) {
-      if (request.mayBeOvertaken || !(request.op in UNDONE_BY)) return;
-      const keys = [...new Set(keysOf(request.fields))];
-      places.set(request, { keys, isRefused: false, isHeldBack: false, keepsTurn: false, overtaken: new Set() });
+      if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request))) return;
+      const keys = lockKeysOf(request);
+      places.set(request, { keys, isRefused: false, isHeldBack: false, keepsTurn: false, overtaken: new Set(), followers: new Set() });
+      const channelKey = channelKeyOf(request.fields);
+      if (usesStorage(request)) storageUsers.set(channelKey, (storageUsers.get(channelKey) ?? new Set()).add(request));
       for (const key of keys) queues.set(key, [...(queues.get(key) ?? []), request]);
     },
 
@@ -138,16 +171,32 @@ export function createLockOrder(transmit, sendPing) {
         if (rest.length) queues.set(key, rest);
         else queues.delete(key);
       }
+      const channelKey = channelKeyOf(request.fields);
+      const users = storageUsers.get(channelKey);
+      if (users?.delete(request) && !users.size) storageUsers.delete(channelKey);
       places.delete(request);
+    },
+
+    /**
+     * Lets none of the pending requests wait any longer.
+     * @returns {Request[]} those to send now, oldest first: the ones that are held back, and the refused ones ahead of them
+     */
+    flush() {
+      for (const place of places.values()) place.isFlushed = true;
+      const isAwaited = (/** @type {Request} */ request) => !!places.get(request)?.followers.size || after(request).some(isHeldBack);
+      return [...places.keys()].filter((request) => isHeldBack(request) || (request.backoff && isAwaited(request)));
     },
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */
     holdsBack(request) {
       const place = places.get(request);
       if (!place) return false;
+      if (place.isFlushed) return (place.isHeldBack = false);
       const earlier = before(request);
       const blockers = earlier.filter(blockerTestOf(request, place));
-      place.isHeldBack = blockers.length > 0;
+      const storageBlocker = storageBlockerOf(request);
+      if (storageBlocker) places.get(storageBlocker)?.followers.add(request);
+      place.isHeldBack = blockers.length > 0 || !!storageBlocker;
       if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
       blockers.filter(mayBeQueued).forEach(pingBehind);
       return place.isHeldBack;
@@ -169,7 +218,7 @@ export function createLockOrder(transmit, sendPing) {
      */
     postpone(request, wasRefused) {
       const place = places.get(request);
-      if (!place) return;
+      if (!place || isStorageCall(request)) return;
       place.isRefused = wasRefused;
       if (!request.sends) place.overtaken.clear();
       for (const later of after(request)) if (later.sends) places.get(later)?.overtaken.add(request);
@@ -183,6 +232,7 @@ export function createLockOrder(transmit, sendPing) {
 
     /** Whether this final reply came out of turn, so that the request has to be repeated. @param {Request} request @param {Json} reply */
     needsRepeat(request, reply) {
+      if (isStorageCall(request)) return false;
       const overtaken = [...(places.get(request)?.overtaken ?? [])];
       const isEndOfWait =
         mayBeQueued(request) && (reply.waitedMs > 0 || (reply.errorCode === BUSY && !OWNS_OTHERWISE.includes(causeOf(reply))));

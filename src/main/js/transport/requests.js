@@ -98,7 +98,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const pending = new Set();
   /** @type {Map<number, Request>} */
   const byId = new Map();
-  const order = createLockOrder((request) => transmit(request), () => start("ping", {}).promise);
+  const order = createLockOrder((request) => transmit(request), () => start("ping", {}, { isPatient: true }).promise);
   let lastSerial = 0;
   let isWarned = false;
   let roundTripMs = 0;
@@ -347,6 +347,13 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     onReply,
     abandon,
     cancel,
+    /** Sends the requests that wait for their turn, because the client is about to go. */
+    flush() {
+      for (const request of order.flush()) {
+        clearTimeout(request.backoff);
+        transmit(request);
+      }
+    },
     /** The request has reached no session that the client will use. @param {Request} request */
     markUnsent(request) {
       Object.assign(request, { sends: 0, sentAt: undefined });

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * A page makes bursts of calls for the same locks without awaiting them, while the service refuses many for the moment, and connections
- * break. After each burst, the locks and the page's grants must be what the calls leave if they run one after the other.
+ * break. After each burst, the locks and the page's grants must be what the calls leave if they run one after the other. Some bursts
+ * also use the channel's storage, or end with a logout.
  * @format
  */
 import { SimulatedPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";
 
 const BURSTS = 40;
+const STORAGE_BURSTS = 10;
 const CALLS_MAX = 7;
 /** Few enough that no call reaches its timeout. */
 const REFUSALS_PER_BURST_MAX = 4;
@@ -55,6 +57,52 @@ export class OrderSimulation extends Simulation {
     this.rtm.login();
     await this.advance(SETTLE_MS);
     for (let burst = 0; burst < BURSTS; burst++) await this.#burst(`channel${burst}`);
+    for (let burst = 0; burst < STORAGE_BURSTS; burst++) await this.#storageBurst(`storage${burst}`);
+  }
+
+  /**
+   * The service refuses nothing here, because a write is not retried and a logout does not wait. So each call must succeed.
+   * @param {string} channel
+   */
+  async #storageBurst(channel) {
+    const { lock, storage } = this.rtm;
+    const named = { channel, lockName: "a" };
+    const read = async () => (await storage.getChannelMetadata({ channel })).metadata.text?.value;
+    const fail = (text) => this.broken("callsTakeEffectInOrder", `${channel}: ${text}`);
+    const expectText = (text) => read().then((actual) => actual === text || fail(`read ${actual}, not ${text}`));
+    let [isOwned, text] = [false, undefined];
+    const write = () => [{ key: "text", value: (text = `${Number(text ?? 0) + 1}`) }];
+    const calls = {
+      set: () => lock.setLock({ ...named, ifExists: "keep" }),
+      read: () => expectText(text),
+      write: () => storage.setChannelMetadata({ channel, data: write() }),
+      // A release that follows may end the grant before the app gets it.
+      acquire: () => lock.acquireLock({ ...named, create: true }).catch((error) => this.trace(`acquireLock fails: ${error}`)),
+      guardedWrite: () => storage.setChannelMetadata({ ...named, data: write() }),
+      commit: () => lock.commitLock({ ...named, storage: write() }),
+      release: () => lock.releaseLock(named),
+      revoke: () => lock.revokeLock(named),
+    };
+    const ends = ["commit", "release", "revoke"];
+    let [acquired, latestAcquire] = [true, undefined];
+    for (let left = this.between(2, 2 * CALLS_MAX); left > 0; left--) {
+      const name = this.pick(["set", "read", "write", ...(isOwned ? ["guardedWrite", "guardedWrite", ...ends] : ["acquire", "acquire"])]);
+      while (name === "commit" && !acquired) await this.advance(10);
+      this.trace(`alice calls ${name} in ${channel}`);
+      const outcome = calls[name]().catch((error) => fail(`${name} fails: ${error}`));
+      if (name === "acquire") {
+        const mine = (latestAcquire = outcome);
+        acquired = false;
+        outcome.then(() => (acquired ||= mine === latestAcquire));
+      }
+      isOwned = name === "acquire" || (isOwned && !ends.includes(name));
+      if (this.chance(0.2)) await this.advance(this.between(0, 50));
+    }
+    if (this.chance(0.5)) this.rtm.logout().then(() => this.rtm.login());
+    await this.advance(SETTLE_MS);
+    expectText(text);
+    await this.advance(SETTLE_MS);
+    if (this.failure) throw this.failure;
   }
 
   /** @param {string} channel */
