@@ -53,7 +53,7 @@ const FAULTS = {
   emptyEditorIsAnEdit: [APPS.autosave, /^[45]/, "if (isOpening &&", "if (false &&"],
   reloadForgetsItsLastSave: [APPS.autosave, /^[13].* reload /, "if (!backup?.sent ||", "if (true ||"],
   saveFailsSilently: [APPS.saveButton, /^1: save\(\) is false/, "isNews(state, context) || hasCallers", "isNews(state, context)"],
-  conflictLeavesNoDoubt: [APPS.normalizingBackend, /^[13]/, 'doubtsAfter(state, "disputed")', "state.doubts"],
+  conflictLeavesNoDoubt: [APPS.normalizingBackend, /^[13]/, 'doubtsAfter(state, "disputed", isAccepted)', "state.doubts"],
   timeoutDoesNotAbort: [APPS.autosave, /^1: a save competes/, /context.emit\(\{ type: "abort".*/, ""],
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "return isValueInvalid &&", "return false &&"],
   undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !hasOpenDoubts(state)", "base.stored)"],

@@ -902,6 +902,21 @@ test("nullVersion_ofABackendWithoutVersions_costsOneLoad_andNoConflict", withBac
   assert.deepEqual([value.body, loads, handle.state.drafts, handle.state.error], ["three", 2, [], undefined]);
 }));
 
+test("nullVersion_ofABackendThatNormalizesHerText_isNoConflict", withBackend(async ({ advance, open }) => {
+  let value = "a";
+  async function save(_, data) {
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    value = data.value.replaceAll("<br>", "<br/>");
+  }
+  const handle = await open({ load: () => ({ value, version: null }), save });
+  handle.edit("a<br>b");
+  const saved = handle.save();
+  await advance(50);
+  handle.edit("a<br>b and more");
+  await advance(5000);
+  assert.deepEqual([await saved, value, handle.state.drafts, handle.state.error], [true, "a<br/>b and more", [], undefined]);
+}));
+
 const PAGE = { title: "", body: "", at: 0 };
 /** Each has the loaded value, Alice's saved one and her unsaved one, what Bob leaves under her save's version, and whether it is hers. */
 const SAME_VERSIONS = {
@@ -910,6 +925,7 @@ const SAME_VERSIONS = {
   fieldOfHerSave: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "a", body: "b" }, { ...PAGE, title: "by Bob" }, false],
   fieldOfHerEdit: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "a", body: "b" }, { ...PAGE, title: "a", body: "by Bob" }, false],
   stampedRecord: [PAGE, { ...PAGE, title: "a" }, { ...PAGE, title: "ab" }, { ...PAGE, title: "a", at: 1 }, true],
+  removedField: [PAGE, undefined, { ...PAGE, title: "a" }, { title: "", at: 0 }, false],
   addedField: [PAGE, undefined, { ...PAGE, title: "a" }, { ...PAGE, note: "by Bob" }, false],
 };
 
