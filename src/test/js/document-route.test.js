@@ -103,7 +103,7 @@ test("saveThatWouldRoundANumber_isRefused", async () => {
   const { db, put } = createRoute({ json: true }, verifyTicket, {});
   const refused = ["9007199254740993", "9007199254740992", "0.12345678901234567891", "1e999"].map((id) => put(`{"id":${id}}`, 20, 1));
   assert.deepEqual([await statusesOf(...refused), db.row.value], [[422, 422, 422, 422], {}]);
-  const record = { id: "9007199254740993", sum: 0.1 + 0.2, numbers: [0, -1.5, 1e-7, 1e21, Number.MAX_SAFE_INTEGER] };
+  const record = { id: "9007199254740993", sum: 0.1 + 0.2, numbers: [0, -1.5, 1e-7, 1e20, 1e21, Number.MAX_SAFE_INTEGER] };
   await put(JSON.stringify(record), 20, 1);
   assert.deepEqual(db.row.value, record);
 });

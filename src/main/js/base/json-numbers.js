@@ -13,6 +13,12 @@ export const isLargeInteger = (token) => /^-?\d+$/.test(token) && !Number.isSafe
 /** @param {string} token */
 export const isRounded = (token) => significantDigits(token) !== significantDigits(`${Number(token)}`);
 
-/** Whether `JSON.parse` may round a number of this JSON. @param {string} text */
+/** A large integer with no more significant digits than this, such as 1e20, is hardly an ID that its sender has rounded. */
+const ROUND_NUMBER_DIGITS_MAX = 10;
+
+/** @param {string} token */
+const mayHaveBeenRounded = (token) => isLargeInteger(token) && significantDigits(token).length > ROUND_NUMBER_DIGITS_MAX;
+
+/** Whether `JSON.parse` would round a number of this JSON, or may have done so already. @param {string} text */
 export const hasLongNumber = (text) =>
-  [...text.matchAll(new RegExp(SCALAR, "g"))].some(([token]) => !token.startsWith('"') && (isLargeInteger(token) || isRounded(token)));
+  [...text.matchAll(new RegExp(SCALAR, "g"))].some(([token]) => !token.startsWith('"') && (mayHaveBeenRounded(token) || isRounded(token)));
