@@ -129,6 +129,16 @@ for (const [way, keep] of Object.entries({ handle: lockHandle, keepLock: (rtm, l
     );
 
 test(
+  "removal_failsTheWaitingWithLockCalls_thatWouldLiftTheLimit",
+  inMemory(async (world) => {
+    const codes = [];
+    const work = () => new Promise(() => {});
+    const ask = (rtm) => rtm.lock.withLock({ ...SHARED, create: true }, work).catch(({ errorCode }) => codes.push(errorCode));
+    assert.deepEqual([await holdersAfterRemoval(world, 2, ask), codes], [0, [-14008, -14008]]);
+  }),
+);
+
+test(
   "removal_stopsAnExclusiveHandle_evenIfTheLimitWasSetAfterItsGrant",
   inMemory(async ({ advance, alice, bob, look }) => {
     const handle = lockHandle(alice, DOC);

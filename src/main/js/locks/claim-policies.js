@@ -90,16 +90,24 @@ export const CALL = {
   errorOf: (_claim, error) => error,
 };
 
+/**
+ * All shared claims of a client use one grant, so a further one must not restart its time limits.
+ * @type {ClaimPolicy["fieldsOf"]}
+ */
+const sharingFieldsOf = (claim) => (isShared(claim) ? { renew: false } : {});
+
 /** @type {ClaimPolicy} */
 export const TASK = {
   isManaged: true,
   borrowsGrant: true,
   coalesces: true,
-  // All shared claims of a client use one grant, so a further one must not restart its time limits.
-  fieldsOf: (claim) => (isShared(claim) ? { renew: false } : {}),
+  fieldsOf: (claim) => ({
+    ...sharingFieldsOf(claim),
+    ...(wouldLiftLimit(claim) && { create: false }),
+  }),
   afterLoss: () => "REMOVE",
   afterRefusal(claim, error) {
-    if (canRecreate(claim, error)) return "RETRY";
+    if (canRecreate(claim, error)) return wouldLiftLimit(claim) ? "END" : "RETRY";
     const ownsSomeOfItsLocks = causeOf(error) === "PARTLY_OWNED";
     if (ownsSomeOfItsLocks && !claim.hasReleased) return "RELEASE_AND_RETRY";
     const canShareLater = isAlreadyWaiting(error) && isShared(claim);
@@ -116,7 +124,10 @@ export const TASK = {
 export const WEB_LOCK = {
   ...TASK,
   borrowsGrant: false,
-  fieldsOf: (claim) => (claim.takeOver ? takeOverFieldsOf(claim) : TASK.fieldsOf(claim)),
+  fieldsOf: (claim) => (claim.takeOver ? takeOverFieldsOf(claim) : sharingFieldsOf(claim)),
+  // A steal removes the lock, and the other requests keep waiting.
+  afterRefusal: (claim, error) =>
+    canRecreate(claim, error) ? "RETRY" : TASK.afterRefusal(claim, error),
 };
 
 /** A steal has to end this client's own grant or wait, so it cannot queue. @type {ClaimPolicy} */
