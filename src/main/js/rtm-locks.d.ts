@@ -985,8 +985,9 @@ export class LockLostError extends RtmError {
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,
  * unless a commit is pending, and is repeated if an earlier acquire is retried. `removeLock`, `revokeLock` and `commitLock` are sent once
- * the earlier calls have been answered or queued. They are refused with -10014 if you pass `fencingToken`, `owner` or a commit's `lockName`
- * as `undefined` or null.
+ * the earlier calls have been answered or queued, or at a logout or when the page is left. Releases and guarded writes do not overtake
+ * them, and no storage call overtakes a commit that is waiting. The three are refused with -10014 if you pass `fencingToken`, `owner` or a
+ * commit's `lockName` as `undefined` or null.
  *
  * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
  * arguments, they resolve to the same reply with that form's field names, such as `channelName`.
@@ -1111,7 +1112,7 @@ export interface LockApi {
    * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. With `fencingToken`, the call
    * rejects with -14006 unless that is the token of a current grant, or of a free lock's latest grant. Waiters are refused with -14008.
    *
-   * Handles and `keepLock` then create the lock again. They stop instead if that would lift the lock's `maxHolders`.
+   * Handles, `keepLock` and a waiting `withLock` with `create` then create the lock again, unless that would lift its `maxHolders`.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
@@ -1777,8 +1778,8 @@ export default class RTM {
 
   /**
    * Subscribes to the events of a channel, starting with a `SNAPSHOT`. The subscription is restored after every reconnect, with a fresh
-   * snapshot. A further call adds its options to the earlier ones; to get fewer events, unsubscribe first. If a new login token lacks a
-   * right that the subscription needs, it pauses until another token has that right.
+   * snapshot. A further call adds its options to the earlier ones, and only an explicit `false` turns events off. If a new login token
+   * lacks a right that the subscription needs, it pauses until another token has that right.
    * @example
    * rtm.addEventListener("lock", (event) => render(event));
    * await rtm.subscribe("shop", { withLock: true });

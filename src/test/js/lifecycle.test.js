@@ -257,6 +257,16 @@ test("reload_ofAnAppThatOnlyReadsHeld_releasesTheLock_andReportsThat", inWorld(a
   connection.expectNothing();
 }));
 
+test("inheritedLock_thatIsRevoked_isReportedOnce", inWorld(async (world) => {
+  const { page } = await holding(world);
+  const { rtm } = await resumes(world, await page.reload(), { held: [HELD] });
+  const lost = [];
+  rtm.addEventListener("lockLost", ({ cause }) => lost.push(cause));
+  await world.last.say({ event: "session", type: "LOCK_LOST", cause: "REVOKED", ...HELD });
+  await world.time.advance(10_000);
+  assert.deepEqual(lost, ["REVOKED"]);
+}));
+
 /** React's StrictMode mounts, cleans up and mounts again, in one go. */
 test("mountCleanUpMount_afterAReload_isTheSameSession", inWorld(async (world) => {
   let { page } = await holding(world);

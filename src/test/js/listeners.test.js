@@ -117,6 +117,28 @@ for (const isWatched of [false, true])
     }),
   );
 
+test(
+  "secondSubscribe_turnsOffOnlyWhatItSetsToFalse",
+  inMemory(async ({ alice, sent }) => {
+    await alice.subscribe(DOC.channel, { withStorage: true, withQueue: true });
+    await alice.subscribe(DOC.channel, { withStorage: false });
+    assert.deepEqual([sent.at(-1).withLock, sent.at(-1).withStorage, sent.at(-1).withQueue], [true, false, true]);
+  }),
+);
+
+test(
+  "listener_ofAnEndedSubscription_canSubscribeToFewerEvents",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    rtm.subscribe("c", { withStorage: true });
+    await world.last.reply(world.last.expect("subscribe"));
+    rtm.addEventListener("session", () => rtm.subscribe("c"));
+    await world.last.say({ event: "session", type: "SUBSCRIPTION_ENDED", channel: "c", channelType: "MESSAGE" });
+    await world.last.reply(world.last.expect("subscribe", { withStorage: undefined }));
+    world.last.expectNothing();
+  }),
+);
+
 // Tokens
 
 test(

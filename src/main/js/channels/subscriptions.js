@@ -9,8 +9,8 @@
  * | nobody, since the app has unsubscribed | `unsubscribe` |
  * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to no events |
  *
- * Each `subscribe` of the app adds its options to the earlier ones. If a login token lacks a right that they need, they are set aside, and
- * tried again with each new token.
+ * Each `subscribe` of the app adds its options to the earlier ones, and only an explicit `false` turns events off. If a login token lacks a
+ * right that the options need, they are set aside, and tried again with each new token.
  *
  * An unsubscribe ends the session's waits in the channel and starts the ttl of its locks, so the SDK never unsubscribes on its own while
  * the client has or wants a lock there.
@@ -55,15 +55,15 @@ const NOTHING = { withLock: false };
 const optionsOf = ({ watchers, queueWatchers }, own) =>
   watchers.size ? { ...own, withLock: true, ...(queueWatchers > 0 && { withQueue: true }) } : own;
 
-/** The options that bring the events of both. @param {SubscribeOptions} [earlier] @param {SubscribeOptions} [later] */
+/** The events of both, except those that `later` turns off. @param {SubscribeOptions} [earlier] @param {SubscribeOptions} [later] */
 function merged(earlier, later) {
   if (!earlier || !later) return earlier ?? later;
   return {
     ...earlier,
     ...later,
-    withLock: (earlier.withLock ?? true) || (later.withLock ?? true),
-    withStorage: earlier.withStorage || later.withStorage,
-    withQueue: earlier.withQueue || later.withQueue,
+    withLock: later.withLock ?? true,
+    withStorage: later.withStorage ?? earlier.withStorage,
+    withQueue: later.withQueue ?? earlier.withQueue,
   };
 }
 

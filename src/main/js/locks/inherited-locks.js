@@ -9,6 +9,7 @@
  * | UNCLAIMED | the app acquires a lock that the session already holds | claimed |
  * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: keeps its place; a take-over only if this page asks for one |
  * | UNCLAIMED | the app asks for a lock of a wait in another mode, in another list or without `retry` | given back: out of the queue |
+ * | UNCLAIMED | the service ends the grant | forgotten |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | released with `lockLost`, or out of the queue |
  *
  * The time limit keeps a lock from being carried along unnoticed when the user follows a link to another page of the site. A later login
@@ -176,6 +177,12 @@ export function createInheritedLocks({ requests, releaseUnclaimed, onUnclaimed }
 
     /** Stops tracking a lock, because the app has acquired or released it. */
     forget: (/** @type {Ref} */ lock) => void unclaimed.delete(keyOf(lock)),
+
+    /** Stops tracking a grant that the service has ended. @param {GrantRef} lost */
+    onLost(lost) {
+      const entry = unclaimed.get(keyOf(lost));
+      if (entry && !isWait(entry) && entry.fencingToken <= lost.fencingToken) unclaimed.delete(keyOf(lost));
+    },
 
     /**
      * Called for every reply. A reply to a request of the previous page ends that request's wait.

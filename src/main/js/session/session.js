@@ -417,16 +417,18 @@ export function createSession(options, emit) {
     const { type, requestId, nodes } = message;
     if (type === "LOCK_LOST") {
       if (message.cause === "REMOVED") claims.onRemoved(message, message);
+      inherited.onLost(message);
       grants.onLost(message);
       claims.onGone(message);
     }
     if (type === "LOCK_ENDING" || type === "LOCK_KEPT") grants.onEndEvent(message);
+    // This comes first, because a listener may subscribe to fewer events.
+    if (type === "SUBSCRIPTION_ENDED") subscriptions.onEnded(message);
     tell(message);
     nodes?.forEach((/** @type {{ url: string }} */ { url }, /** @type {number} */ i) => (urls[ownUrls + i] = url));
     if (type === "WAITING") requests.get(requestId)?.onWaiting?.(message);
     if (type === "LOCK_WANTED") grants.onWanted(message);
     if (type === "DEADLOCK") claims.onDeadlock(message);
-    if (type === "SUBSCRIPTION_ENDED") subscriptions.onEnded(message);
     if (type === "TOKEN_WILL_EXPIRE") token.onWillExpire();
   };
 

@@ -133,7 +133,8 @@ export function createLockOrder(transmit, sendPing) {
   const blockerTestOf = (request, { keepsTurn }) => {
     const { op } = request;
     if (isStorageCall(request))
-      return (earlier) => UNREPEATABLE.includes(earlier.op) || (["acquireLock", "releaseLock"].includes(earlier.op) && isPostponed(earlier));
+      return (earlier) =>
+        UNREPEATABLE.includes(earlier.op) || (["acquireLock", "releaseLock"].includes(earlier.op) && isPostponed(earlier));
     if (UNREPEATABLE.includes(op)) return (earlier) => !isStorageCall(earlier) && mayBeRefused(earlier);
     if (!URGENT.includes(op) || keepsTurn) return isPostponed;
     if (op === "cancelAcquire") return (earlier) => earlier.op === "commitLock";
