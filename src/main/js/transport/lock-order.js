@@ -69,7 +69,8 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
 const isStorageCall = (/** @type {Request} */ { op }) => op.endsWith("ChannelMetadata");
-const usesStorage = (/** @type {Request} */ request) => isStorageCall(request) || (request.op === "commitLock" && !!request.fields.storage);
+const usesStorage = (/** @type {Request} */ request) =>
+  isStorageCall(request) || (request.op === "commitLock" && !!Object(request.fields).storage);
 
 /** @param {Request} request */
 const lockKeysOf = (request) => (isStorageCall(request) && !request.fields.lockName ? [] : [...new Set(keysOf(request.fields))]);
