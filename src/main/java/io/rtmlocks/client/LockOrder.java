@@ -25,15 +25,19 @@ import java.util.stream.Stream;
  * has not been sent yet             | it is held back by a postponed request, and so is postponed too
  * is irreversible, or follows one   | it also waits for the earlier reply, except that of a waiting acquire
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
- * releases the lock                 | it only waits for a commit or hand-over; AcquireCall and Renewal undo
- *                                   |   an acquire that it overtakes
+ * releases the lock                 | it only waits for a hand-over, an irreversible request or a held-back
+ *                                   |   write; AcquireCall and Renewal undo an acquire that it overtakes
+ * is a write that the lock guards   | it waits for an irreversible request or a postponed acquire
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
  * is a setLock that waits for that  | it is dropped if the postponed request ends without effect
  * </pre>
  *
- * A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. Confined
- * to the event loop.
+ * A channel's storage is shared by its locks, so its reads, writes and commits also wait for a postponed commit, and for a read or write
+ * that is held back. Reads and writes are never repeated here.
+ *
+ * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire.
+ * Confined to the event loop.
  */
 final class LockOrder {
     /** These must not happen twice, because somebody else may have the lock by then. So they cannot be repeated to repair the order. */
@@ -45,7 +49,7 @@ final class LockOrder {
     private static final Set<String> OTHER_CHANGES = Set.of("acquireLock", "changeWait", "releaseLock");
 
     /** The place of a request in the queues of its locks. */
-    private static final class Place {
+    private final class Place {
         private final Request request;
         private final List<LockRef> locks;
 
@@ -67,12 +71,19 @@ final class LockOrder {
 
         boolean waitsFor(Place earlier) {
             if (request.operation().equals("releaseLock")) {
-                return earlier.request.needsGrantOf(request);
+                boolean needsLock = earlier.isStorageCall() ? earlier.isHeldBack : earlier.isRemovalOrRevocation();
+                return earlier.request.needsGrantOf(request) || (needsLock && !earlier.followsUnsentAcquire());
             }
             if (request.purpose() == Purpose.KEEPS_LOCK) {
                 return earlier.isPostponed
                         && earlier.request.purpose() == Purpose.KEEPS_LOCK
                         && !earlier.request.isInFlight();
+            }
+            if (earlier.isStorageCall() || !sharesLockWith(earlier)) {
+                return earlier.isPostponed;
+            }
+            if (isStorageCall()) {
+                return earlier.isIrreversible() || (earlier.isAcquire() && earlier.isPostponed);
             }
             boolean needsReply = isIrreversible() || earlier.isIrreversible();
             return earlier.isPostponed || (needsReply && !earlier.request.mayBeQueued());
@@ -81,6 +92,27 @@ final class LockOrder {
         private boolean isIrreversible() {
             return IRREVERSIBLE.contains(request.operation());
         }
+
+        private boolean isRemovalOrRevocation() {
+            return isIrreversible() && !request.operation().equals("commitLock");
+        }
+
+        private boolean isAcquire() {
+            return request.operation().equals("acquireLock");
+        }
+
+        private boolean isStorageCall() {
+            return request.isStorageCall();
+        }
+
+        private boolean sharesLockWith(Place other) {
+            return locks.stream().anyMatch(lock -> !lock.equals(lock.ofChannel()) && other.locks.contains(lock));
+        }
+
+        /** Such an acquire may be waiting for a later release, which therefore must not wait for this request. */
+        private boolean followsUnsentAcquire() {
+            return before(this).anyMatch(earlier -> earlier.isAcquire() && !earlier.request.wasSent());
+        }
     }
 
     private final EventLoop loop;
@@ -88,7 +120,7 @@ final class LockOrder {
     private final Consumer<Request> onAwaited;
     private final Map<Request, Place> places = new HashMap<>();
 
-    /** The pending requests of each lock, oldest first. */
+    /** The pending requests of each lock, and of each channel's storage, oldest first. */
     private final Map<LockRef, List<Place>> queues = new HashMap<>();
 
     /**
@@ -102,8 +134,12 @@ final class LockOrder {
     }
 
     void add(Request request) {
-        if (Stream.of(IRREVERSIBLE, OVERWRITING, OTHER_CHANGES).anyMatch(kind -> kind.contains(request.operation()))) {
-            Place place = new Place(request, request.locks());
+        boolean changesLock =
+                Stream.of(IRREVERSIBLE, OVERWRITING, OTHER_CHANGES).anyMatch(ops -> ops.contains(request.operation()));
+        if (changesLock || request.isStorageCall()) {
+            List<LockRef> locks = new ArrayList<>(request.locks());
+            request.storageChannel().ifPresent(locks::add);
+            Place place = new Place(request, locks);
             places.put(request, place);
             place.locks.forEach(lock ->
                     queues.computeIfAbsent(lock, key -> new ArrayList<>()).add(place));
@@ -136,6 +172,16 @@ final class LockOrder {
         return place.isHeldBack;
     }
 
+    /** Whether a logout would cut this request short: it is irreversible, or it waits for its turn and outlasts the session. */
+    boolean delaysLogout(Request request) {
+        Place place = places.get(request);
+        if (place == null) {
+            return false;
+        }
+        boolean outlastsSession = place.isStorageCall() || request.operation().equals("setLock");
+        return place.isIrreversible() || (place.isHeldBack && outlastsSession);
+    }
+
     void onSent(Request request) {
         Place place = places.get(request);
         if (place != null && place.isPostponed) {
@@ -156,7 +202,7 @@ final class LockOrder {
     /** The service has answered a request that will be sent again. */
     void postpone(Request request) {
         Place place = places.get(request);
-        if (place == null) {
+        if (place == null || place.isStorageCall()) {
             return;
         }
         place.isPostponed = true;
@@ -164,7 +210,9 @@ final class LockOrder {
         if (!request.wasSent()) {
             place.overtaken.clear();
         }
-        after(place).filter(later -> later.request.wasSent()).forEach(later -> later.overtaken.add(place));
+        after(place)
+                .filter(later -> later.request.wasSent() && !later.isStorageCall() && later.sharesLockWith(place))
+                .forEach(later -> later.overtaken.add(place));
     }
 
     /** Whether this final reply came out of turn, so that the request has to be repeated. */

@@ -20,14 +20,19 @@ record LockRef(String channelType, String channel, String lockName) {
 
     /** The locks that a raw request refers to. The protocol also allows integers as names and as the channel type. */
     static List<LockRef> allOf(Map<String, Object> fields) {
-        Object type = fields.get("channelType");
-        String channelType = "STREAM".equals(type) || Long.valueOf(2).equals(type) ? "STREAM" : "MESSAGE";
-        String channel = Objects.toString(fields.get("channel"), "");
+        LockRef channel = channelOf(fields);
         Stream<?> names = fields.get("lockNames") instanceof List<?> list
                 ? list.stream()
                 : Stream.ofNullable(fields.get("lockName"));
-        return names.map(name -> new LockRef(channelType, channel, name.toString()))
+        return names.map(name -> new LockRef(channel.channelType, channel.channel, name.toString()))
                 .toList();
+    }
+
+    /** The channel that a request names. */
+    static LockRef channelOf(Map<String, Object> fields) {
+        Object type = fields.get("channelType");
+        String channelType = "STREAM".equals(type) || Long.valueOf(2).equals(type) ? "STREAM" : "MESSAGE";
+        return new LockRef(channelType, Objects.toString(fields.get("channel"), ""), "");
     }
 
     LockRef ofChannel() {

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -86,6 +87,16 @@ final class Requests {
         /** The locks that the request names. */
         List<LockRef> locks() {
             return LockRef.allOf(frame).stream().distinct().toList();
+        }
+
+        boolean isStorageCall() {
+            return operation.endsWith("ChannelMetadata");
+        }
+
+        /** The channel whose storage the request reads or writes. */
+        Optional<LockRef> storageChannel() {
+            boolean usesStorage = isStorageCall() || (operation.equals("commitLock") && frame.containsKey("storage"));
+            return usesStorage ? Optional.of(LockRef.channelOf(frame)) : Optional.empty();
         }
 
         /** Whether this is an acquire that the service may put into a lock's queue. */
@@ -443,11 +454,12 @@ final class Requests {
                 : request.undecided;
     }
 
-    /** Completes when the commits and hand-overs that are pending now have ended, whatever their outcome. */
-    CompletableFuture<?> afterCommits() {
-        return CompletableFuture.allOf(
-                        pending.stream().filter(Request::isCommitOrHandOver).toArray(CompletableFuture[]::new))
-                .handle((nothing, failure) -> true);
+    /** Completes when the pending requests that a logout must not overtake have ended, whatever their outcome. */
+    CompletableFuture<?> afterChanges() {
+        CompletableFuture<?>[] changes = pending.stream()
+                .filter(request -> request.isCommitOrHandOver() || order.delaysLogout(request))
+                .toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(changes).handle((nothing, failure) -> true);
     }
 
     /** Must come before anything is sent on the new connection. */

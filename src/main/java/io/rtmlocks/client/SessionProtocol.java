@@ -191,7 +191,7 @@ final class SessionProtocol {
 
     // End
 
-    /** Logs out when no other thread uses a lock and no commit is pending. Completes with the reply, or after some seconds without one. */
+    /** Logs out when no other thread uses a lock and no change is pending. Completes with the reply, or after some seconds without one. */
     CompletableFuture<Void> close() {
         Thread closer = Thread.currentThread();
         return scheduler.submit(() -> {
@@ -199,7 +199,7 @@ final class SessionProtocol {
                 scheduler.loop().endIdleUserThreads();
                 CompletableFuture<Void> endOfWork = locks.close(closer);
                 var unused = endOfWork
-                        .thenCompose(nothing -> requests.afterCommits())
+                        .thenCompose(nothing -> requests.afterChanges())
                         .thenCompose(nothing -> logOut())
                         .whenComplete((reply, failure) -> end(reply != null));
                 if (!endOfWork.isDone() && !locks.hasRunningWorker()) {

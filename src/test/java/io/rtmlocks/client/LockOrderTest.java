@@ -199,6 +199,54 @@ class LockOrderTest {
         assertThat(committed).isCompleted();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"removeLock", "revokeLock"})
+    void heldBackRemovalOrRevocation_isNotOvertakenByARelease(String operation) {
+        Grant grant = node.acquire(client, 7, 300);
+        client.request("setLock", LOCK);
+        client.request(operation, LOCK);
+        grant.releaseAsync();
+        JsonObject set = node.expect("setLock");
+        node.expectNothing();
+
+        node.reply(set, Map.of());
+        node.reply(node.expect(operation), Map.of());
+
+        node.expect("releaseLock");
+    }
+
+    @Test
+    void heldBackRemoval_isNotOvertakenByTheLogout() {
+        client.request("setLock", LOCK);
+        client.request("removeLock", LOCK);
+        client.closeAsync();
+        JsonObject set = node.expect("setLock");
+        node.expectNothing();
+
+        node.reply(set, Map.of());
+        node.reply(node.expect("removeLock"), Map.of());
+
+        node.expect("logout");
+    }
+
+    @Test
+    void heldBackCommit_isNotOvertakenByReadsOrWrites() {
+        Grant grant = node.acquire(client, 7, 300);
+        List<Map<String, String>> data = List.of(Map.of("key", "k", "value", "second"));
+        client.request("setLock", LOCK);
+        grant.commitAsync(Map.of("k", "first"), false);
+        client.request("setChannelMetadata", Map.of("channel", "c", "lockName", "l", "data", data));
+        client.request("getChannelMetadata", Map.of("channel", "c"));
+        JsonObject set = node.expect("setLock");
+        node.expectNothing();
+
+        node.reply(set, Map.of());
+        node.reply(node.expect("commitLock"), Map.of());
+
+        node.expect("setChannelMetadata");
+        node.expect("getChannelMetadata");
+    }
+
     @Test
     void refusedHandOver_isNotOvertakenByARelease() {
         Grant grant = node.acquire(client, 7, 300);
