@@ -247,14 +247,6 @@ public final class Grant implements AutoCloseable {
         return locks.scheduler().submit(this::release);
     }
 
-    /**
-     * Like {@link #releaseAsync}, but a lock that was acquired with {@link AcquireOptions#keep} stays reserved for the user for the rest of
-     * that time, as it does when the client is closed.
-     */
-    public CompletableFuture<Void> leaveAsync() {
-        return locks.scheduler().submit(() -> turns.leave(this));
-    }
-
     /** Like {@link #close}, but does not block. */
     CompletableFuture<Void> closeAsync() {
         return locks.scheduler().submit(() -> {

@@ -372,8 +372,8 @@ final class LockTurns {
             endOfWork = endOfWork.isDone() ? new CompletableFuture<>() : endOfWork;
         } else if (state == State.GRANTED && current != null) {
             current.abort(LocksException.closed());
-        } else if (grant != null) {
-            var unused = leave(grant);
+        } else {
+            leave();
         }
         return endOfWork;
     }
@@ -381,17 +381,12 @@ final class LockTurns {
     /** Like {@link #release()}, but a lock that is kept for the user stays reserved. */
     void leave() {
         if (grant != null) {
-            var unused = leave(grant);
+            Map<String, Object> fields = grant.fields();
+            if (!grant.keptFor().isZero()) {
+                fields.put("keep", true);
+            }
+            var unused = release(grant, fields);
         }
-    }
-
-    /** Like {@link #release(Grant)}, but a lock that is kept for the user stays reserved. */
-    CompletableFuture<Void> leave(Grant left) {
-        Map<String, Object> fields = left.fields();
-        if (!left.keptFor().isZero()) {
-            fields.put("keep", true);
-        }
-        return has(left) ? release(left, fields) : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {

@@ -7,15 +7,15 @@ import io.rtmlocks.client.LockNames;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Deque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -30,15 +30,26 @@ import net.javacrumbs.shedlock.support.LockException;
 /**
  * Lets ShedLock run a scheduled task in only one process at a time.
  *
- * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}. A task that is running when the client is
- * closed keeps its lock until it has finished, on whichever thread it runs. ShedLock does not tell a task that was handed to another thread
- * from one that is never unlocked, so that one keeps its lock too, for {@code lockAtMostFor}. After a task has finished, its lock stays
- * taken until {@code lockAtLeastFor} has passed.
+ * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}, and so does one whose unlock never reaches
+ * the service. Beyond the service's maximum ttl, this relies on {@link AcquireOptions#keep}, which has these limits:
  *
- * <p>For both times, the service {@linkplain AcquireOptions#keep keeps} the lock without the process, but for at most one day, or for its
- * {@code lock.keepMaxSeconds} if that is shorter. That time counts from the latest renewal, of which the provider sends about two a second
- * at most, for all its locks together. A warning is logged if a task needs more. If the service's limit is also below the lock's ttl, a
- * closed client holds the lock itself for as long as the process lives, and the lock ends one ttl later.
+ * <ul>
+ *   <li>It starts when {@code lockAtLeastFor} has passed, because a lock cannot have both {@code keep} and a minimum hold time. A process
+ *       that is gone before then keeps the lock only for the ttl. So does one that cannot renew its lock at that moment, because somebody
+ *       is waiting for it or it is not renewable.
+ *   <li>It lasts at most one day, or {@code lock.keepMaxSeconds} if that is shorter, and needs the right {@code get}.
+ *   <li>Once the process has been gone for the ttl, the service grants the lock to any client of the same user that asks for it. A provider
+ *       therefore asks only for a lock that it has just seen free.
+ * </ul>
+ *
+ * <p>A task that is running when the client is closed keeps its lock until it has finished, on whichever thread it runs. ShedLock does not
+ * tell a task that was handed to another thread from one that is never unlocked, so that one keeps its lock too, for {@code lockAtMostFor}.
+ *
+ * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
+ * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. That time counts from the
+ * latest renewal, of which the provider sends about two a second at most, for all its locks together. A warning is logged if
+ * {@code lockAtLeastFor} is longer than that. If the service's limit is also below the lock's ttl, the closed client holds the lock itself
+ * for as long as the process lives. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
  *
  * <p>A task keeps running if its lock is revoked, so a long task should check {@link #grant}. Locks can be extended, also by
  * {@code KeepAliveLockProvider}. A task's name that is not a valid lock name is hashed.
@@ -49,21 +60,21 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
 
-    /** The longest time for which the service keeps a lock without its client. The provider covers a longer one by renewing. */
+    /**
+     * The longest time for which the service keeps a lock without its client. For a longer {@code lockAtLeastFor}, this process delays the
+     * release itself, and keeps renewing the minimum hold time.
+     */
     private static final Duration KEEP_MAX = Duration.ofDays(1);
 
-    /** The longest maximum hold time that the service accepts. Each renewal restarts it. */
+    /** The longest maximum hold time that the service accepts. */
     private static final Duration HOLD_MAX = Duration.ofDays(365);
-
-    /** Asks for the service's longest ttl, so that a grant survives as long an outage as possible. The maximum hold time still ends it. */
-    private static final AcquireOptions CREATE = AcquireOptions.CREATE.ttl(KEEP_MAX);
-
-    /** The causes of a loss after which the service still keeps the lock for the task. */
-    private static final Set<String> OUTAGES = Set.of("OFFLINE", "UNCERTAIN", "SESSION_LOST");
 
     private static final Duration UNLOCK_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A lock that is kept for too short a time is renewed this many times in that time, but at most once a second. */
+    /** The error code for a login token that lacks a right. */
+    private static final int FORBIDDEN = -14010;
+
+    /** A minimum hold time that is too short is renewed this many times in its length, but at most once a second. */
     private static final int RENEWALS_PER_HOLD = 10;
 
     /** Renewals count towards the client's rate limit for acquires, so each lock that needs them makes all of them this much rarer. */
@@ -85,6 +96,12 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final Set<HeldLock> renewing = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean hasWarnedOfShortHold = new AtomicBoolean();
+
+    /** The service's maximum ttl. It is unknown until the service has capped the ttl of a task. */
+    private volatile Duration longestTtl = KEEP_MAX;
+
+    /** False once the service has refused {@code getLock}. The provider then does without {@code keep}, as polls would reclaim locks. */
+    private volatile boolean maySeeOwners = true;
 
     /**
      * Creates a provider that names each lock after its task.
@@ -123,43 +140,82 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = LockNames.of(configuration.getName());
         CompletableFuture<Void> endOfWork = new CompletableFuture<>();
-        AcquireOptions options = CREATE.maxHold(maxHoldFor(configuration.getLockAtMostFor()))
-                .usedBy(Thread.currentThread())
-                .usedUntil(endOfWork);
+        Optional<Grant> acquired = Optional.empty();
         try {
-            return client.tryAcquireUninterruptibly(channel, name, options)
-                    .filter(grant -> claim(grant, configuration))
-                    .map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
+            if (isTaken(name)) {
+                return Optional.empty();
+            }
+            AcquireOptions terms =
+                    terms(configuration).usedBy(Thread.currentThread()).usedUntil(endOfWork);
+            acquired = client.tryAcquireUninterruptibly(channel, name, terms);
+            acquired.ifPresent(grant -> raiseTtl(grant, configuration));
+            if (acquired.isPresent() && acquired.get().validFor().isZero()) {
+                var unused = acquired.get().releaseAsync();
+                return Optional.empty();
+            }
+            return acquired.map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
         } catch (LocksException e) {
+            var unused = acquired.map(Grant::releaseAsync);
             throw new LockException("cannot lock " + configuration.getName() + ": " + e.getMessage(), e);
         }
     }
 
-    /**
-     * Has the service keep a new grant for the task, or gives the grant up and returns false. The service hands a kept lock to any client
-     * of the same user. The acquire does not ask to keep the lock, so a grant that is kept already belongs to another run of the task.
-     */
-    private static boolean claim(Grant grant, LockConfiguration configuration) {
-        if (!grant.keptFor().isZero()) {
-            await(grant.leaveAsync());
+    /** Whether the lock has an owner. An acquire cannot find that out, because it would reclaim a lock that is kept for the same user. */
+    private boolean isTaken(String name) {
+        if (!maySeeOwners) {
             return false;
         }
-        boolean isClaimed = false;
         try {
-            var unused = grant.renewUninterruptibly(keptFor(configuration.getLockAtMostFor()));
-            isClaimed = !grant.validFor().isZero();
-            return isClaimed;
-        } finally {
-            if (!isClaimed) {
-                await(grant.releaseAsync());
+            CompletableFuture<Long> token = tokenOf(name);
+            await(token, Long.MAX_VALUE);
+            return token.join() != 0;
+        } catch (LocksException e) {
+            if (e.code() != FORBIDDEN) {
+                throw e;
             }
+            maySeeOwners = false;
+            return false;
         }
     }
 
-    /** The terms with which the lock stays taken for this time, in the service's whole seconds. A local timer ends it at the exact time. */
-    private static AcquireOptions keptFor(Duration time) {
-        Duration keep = Duration.ofSeconds(Math.max(1, time.minusNanos(1).toSeconds() + 1));
-        return AcquireOptions.EXISTING.maxHold(maxHoldFor(time)).keep(min(keep, KEEP_MAX));
+    /** Asks for the fencing token of the lock's owner, which is 0 if the lock is free. */
+    private CompletableFuture<Long> tokenOf(String name) {
+        return client.request("getLock", Map.of("channel", channel, "only", name))
+                .thenApply(reply -> reply.objects("locks").stream()
+                        .mapToLong(lock -> lock.number("fencingToken"))
+                        .findFirst()
+                        .orElse(0));
+    }
+
+    /** Waits for a request until the limit, even if the thread is interrupted. Throws if the request has failed by then. */
+    private static void await(CompletableFuture<?> request, long limitNanos) {
+        CountDownLatch done = new CountDownLatch(1);
+        var unused = request.whenComplete((value, failure) -> done.countDown());
+        long endNanos = System.nanoTime() + limitNanos;
+        boolean isInterrupted = false;
+        while (done.getCount() > 0 && endNanos - System.nanoTime() > 0) {
+            try {
+                var unusedResult = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        try {
+            var unusedValue = request.getNow(null);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof LocksException refusal ? refusal : e;
+        }
+    }
+
+    /** Converts ShedLock's durations to the whole seconds that the service needs. A local timer releases the lock at the exact time. */
+    private AcquireOptions terms(LockConfiguration configuration) {
+        Duration atMost = maxHoldFor(configuration.getLockAtMostFor());
+        AcquireOptions terms = AcquireOptions.CREATE.maxHold(atMost).ttl(min(atMost, longestTtl));
+        Duration atLeast = configuration.getLockAtLeastFor();
+        return atLeast.isZero() ? withKeep(terms, atMost) : withMinHold(terms, atLeast);
     }
 
     private static Duration maxHoldFor(Duration time) {
@@ -170,30 +226,50 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         return one.compareTo(other) < 0 ? one : other;
     }
 
-    /** Waits a few seconds for a request, whatever its outcome. The thread stays interrupted if it was. */
-    private static void await(CompletableFuture<?> request) {
-        BlockingQueue<Boolean> done = new ArrayBlockingQueue<>(1);
-        var unused = request.whenComplete((value, failure) -> done.add(true));
-        boolean isInterrupted = Thread.interrupted();
-        try {
-            var unusedResult = done.poll(UNLOCK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            isInterrupted = true;
+    /** Makes the lock outlast its ttl. A release still frees it at once, so this suits only a task that has no minimum left. */
+    private AcquireOptions withKeep(AcquireOptions terms, Duration time) {
+        return maySeeOwners ? terms.keep(min(time, KEEP_MAX)) : terms;
+    }
+
+    /** Asks the service for as much of this time as it accepts. */
+    private static AcquireOptions withMinHold(AcquireOptions terms, Duration time) {
+        long seconds = Math.min(time.toSeconds(), KEEP_MAX.toSeconds());
+        return seconds > 0 ? terms.minHold(Duration.ofSeconds(seconds)) : terms;
+    }
+
+    /** Raises the ttl to {@code lockAtMostFor} if the lock already existed with a shorter one, and warns if the service caps it. */
+    private void raiseTtl(Grant grant, LockConfiguration configuration) {
+        Duration atMostFor = configuration.getLockAtMostFor();
+        if (grant.ttl().compareTo(atMostFor) >= 0 || grant.ttl().compareTo(longestTtl) >= 0) {
+            return;
         }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
+        if (grant.renewUninterruptibly(terms(configuration)) && grant.ttl().compareTo(atMostFor) < 0) {
+            longestTtl = grant.ttl();
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "A task may run twice if its process pauses for longer than {0} and the service is not keeping its lock (see"
+                            + " RtmLockProvider): lockAtMostFor of {1} is {2}, but lock.ttlMaxSeconds of the service is lower",
+                    longestTtl,
+                    configuration.getName(),
+                    atMostFor);
         }
     }
 
-    /** Releases a task's lock. After an outage, the service has ended the grant but keeps the lock, so it has to be reclaimed first. */
+    /** Releases a task's lock, even if an outage has ended its grant and the service only keeps the lock for the user. */
     private CompletableFuture<Void> release(Grant grant) {
-        return grant.releaseAsync()
-                .thenRun(() -> grant.onLost(cause -> {
-                    if (OUTAGES.contains(cause) && !grant.keptFor().isZero()) {
-                        var unused = client.tryAcquireAsync(channel, grant.lockName(), CREATE)
-                                .thenCompose(Grant::releaseAsync);
-                    }
-                }));
+        boolean mayBeKept = grant.validFor().isZero() && !grant.keptFor().isZero();
+        CompletableFuture<Void> released = grant.releaseAsync();
+        return mayBeKept ? released.thenCompose(nothing -> releaseKept(grant)) : released;
+    }
+
+    /** Reclaims and releases the lock, unless its token shows that it belongs to another run. If that fails, the lock expires. */
+    private CompletableFuture<Void> releaseKept(Grant lost) {
+        return tokenOf(lost.lockName())
+                .thenCompose(token -> token == lost.token()
+                        ? client.tryAcquireAsync(channel, lost.lockName(), AcquireOptions.CREATE)
+                                .thenCompose(Grant::releaseAsync)
+                        : CompletableFuture.<Void>completedFuture(null))
+                .exceptionally(failure -> null);
     }
 
     /** One run of a task, from lock to unlock. Extending the lock creates a new {@code HeldLock}, but keeps this object. */
@@ -237,43 +313,60 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
          */
         private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
+        private final CompletableFuture<Void> released;
+
         private volatile Future<?> renewal = CompletableFuture.completedFuture(null);
         private volatile boolean isUnlocked;
+
+        /** Guarded by this object, so that {@link #startKeeping} cannot replace the minimum hold time of an extension. */
+        private boolean isExtending;
 
         HeldLock(LockConfiguration configuration, Task task) {
             super(configuration);
             this.task = task;
-            var unused = end.thenCompose(releases -> {
+            released = end.thenCompose(releases -> {
                 cancelRenewal();
                 return releases ? release(task.grant) : CompletableFuture.completedFuture(null);
             });
             endAfter(configuration.getLockAtMostFor());
+            if (!configuration.getLockAtLeastFor().isZero()) {
+                schedule(this::startKeeping, restOfMinimum());
+            }
             if (isHoldTooShort()) {
                 warnOfShortHold();
                 scheduleRenewal();
             }
         }
 
-        /** How much longer the lock has to stay taken. */
-        private Duration rest() {
-            Instant until =
-                    isUnlocked ? lockConfiguration.getLockAtLeastUntil() : lockConfiguration.getLockAtMostUntil();
-            return Duration.between(ClockProvider.now(), until);
+        private Duration restOfMinimum() {
+            return Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
         }
 
-        /** Whether the service would free the lock too early without this process, apart from rounding. */
+        private Duration restOfMaximum() {
+            return Duration.between(ClockProvider.now(), lockConfiguration.getLockAtMostUntil());
+        }
+
+        /** Replaces the minimum hold time, which has passed, if the task is still running and needs more than the ttl. */
+        private synchronized void startKeeping() {
+            Duration rest = restOfMaximum();
+            if (!isUnlocked && !isExtending && !end.isDone() && rest.compareTo(task.grant.ttl()) > 0) {
+                Duration maxHold = maxHoldFor(rest);
+                var unused = task.grant.renewAsync(withKeep(AcquireOptions.EXISTING.maxHold(maxHold), maxHold));
+            }
+        }
+
+        /** Whether the service would free the lock before {@code lockAtLeastFor} has passed, apart from rounding. */
         private boolean isHoldTooShort() {
-            return rest().minus(task.grant.keptFor()).toSeconds() > 1;
+            return restOfMinimum().minus(task.grant.keptFor()).toSeconds() > 1;
         }
 
         private void warnOfShortHold() {
             if (!hasWarnedOfShortHold.getAndSet(true)) {
                 LOG.log(
                         System.Logger.Level.WARNING,
-                        "The task {0} may run again too early if this process stops: lockAtMostFor is {1} and lockAtLeastFor is {2},"
-                                + " but the service keeps the lock without the process for only {3} (lock.keepMaxSeconds, at most one day)",
+                        "The task {0} may run again too early if this process stops: lockAtLeastFor is {1}, but the service"
+                                + " keeps the lock of a closed client for only {2} (lock.keepMaxSeconds, at most one day)",
                         lockConfiguration.getName(),
-                        lockConfiguration.getLockAtMostFor(),
                         lockConfiguration.getLockAtLeastFor(),
                         Duration.ofSeconds(task.grant.keptFor().plusMillis(999).toSeconds()));
             }
@@ -302,13 +395,19 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             }
         }
 
-        /** Restarts the time for which the service keeps the lock. The maximum hold time frees it if this process hangs. */
-        private synchronized CompletableFuture<Boolean> renewHold() {
-            return task.grant.renewAsync(keptFor(rest()));
+        /** Restarts the minimum hold time. The maximum hold time frees the lock if this process hangs or dies. */
+        private CompletableFuture<Boolean> renewHold() {
+            Duration rest = restOfMinimum();
+            Duration maxHold = maxHoldFor(isUnlocked ? rest : restOfMaximum());
+            return task.grant.renewAsync(withMinHold(AcquireOptions.EXISTING.maxHold(maxHold), rest));
         }
 
         private void endAfter(Duration delay) {
-            Future<?> timer = timers.schedule(() -> end.complete(true), delay.toMillis(), TimeUnit.MILLISECONDS);
+            schedule(() -> end.complete(true), delay);
+        }
+
+        private void schedule(Runnable action, Duration delay) {
+            Future<?> timer = timers.schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
             var unused = end.thenRun(() -> timer.cancel(false));
         }
 
@@ -316,41 +415,52 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             task.end();
             isUnlocked = true;
+            Duration left = restOfMinimum();
             // Compare whole milliseconds, because ShedLock's clock is truncated to them while a task's start time may
             // not be.
-            if (rest().toMillis() <= 0) {
+            if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 releaseNow();
-                return;
-            }
-            await(renewHold());
-            endAfter(rest());
-            // A lock that a closed client holds on to outlasts the process by its ttl. Let the client leave it only if
-            // the service then keeps it for long enough, or at least for longer than that.
-            Duration kept = task.grant.keptFor();
-            if (!kept.isZero() && (!isHoldTooShort() || kept.compareTo(task.grant.ttl()) > 0)) {
-                task.endOfWork.complete(null);
+            } else {
+                var unused = renewHold();
+                endAfter(left);
+                // A lock that a closed client holds on to outlasts the process by its ttl.
+                // Let the client release it only if the service then keeps it for longer.
+                if (task.grant.keptFor().compareTo(task.grant.ttl()) > 0) {
+                    task.endOfWork.complete(null);
+                }
             }
         }
 
         private void releaseNow() {
+            end.complete(true);
             try {
-                task.grant.close();
+                await(released, UNLOCK_TIMEOUT.toNanos());
             } catch (LocksException e) {
                 throw new LockException("cannot unlock " + lockConfiguration.getName() + ": " + e.getMessage(), e);
-            } finally {
-                end.complete(true);
             }
+        }
+
+        private synchronized void setExtending(boolean isExtending) {
+            this.isExtending = isExtending;
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration configuration) {
+            AcquireOptions terms = terms(configuration);
+            // A renewal that asks for neither period leaves the old one in place, so it asks for the shortest.
+            Duration atLeast = configuration.getLockAtLeastFor();
+            boolean hasPeriod = atLeast.isZero() ? maySeeOwners : atLeast.toSeconds() > 0;
+            if (!hasPeriod && !task.grant.keptFor().isZero()) {
+                terms = terms.minHold(Duration.ofSeconds(1));
+            }
+            setExtending(true);
             try {
-                boolean isExtended = !end.isDone()
-                        && task.grant.renewUninterruptibly(keptFor(configuration.getLockAtMostFor()))
-                        && end.complete(false);
+                boolean isExtended = !end.isDone() && task.grant.renewUninterruptibly(terms) && end.complete(false);
                 return isExtended ? Optional.of(new HeldLock(configuration, task)) : Optional.empty();
             } catch (LocksException e) {
                 throw new LockException("cannot extend " + configuration.getName() + ": " + e.getMessage(), e);
+            } finally {
+                setExtending(false);
             }
         }
     }

@@ -4,6 +4,7 @@ package io.rtmlocks.client.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 
+import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.Tags;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -102,6 +104,162 @@ class ScheduledTaskTest {
         node.advance(Duration.ZERO);
 
         assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    private static LockConfiguration hourly(Duration atLeastFor) {
+        return new LockConfiguration(ClockProvider.now(), "t", Duration.ofHours(1), atLeastFor);
+    }
+
+    /** Connects another client of the first process's user, before that process has had time to reconnect. */
+    private LocksClient connectWhileFirstIsOffline() {
+        node.reconnect("first");
+        return node.connect("first");
+    }
+
+    private long token() {
+        return node.connect("observer")
+                .request("getLock", Map.of("channel", "tasks", "only", "t"))
+                .join()
+                .objects("locks")
+                .get(0)
+                .number("fencingToken");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {6, 30})
+    @Tag(Tags.SLOW)
+    void unlockDuringAnOutage_freesTheLockAfterIt_althoughTheSameUserPolls(int minutes) {
+        SimpleLock lock = firstProvider.lock(hourly(Duration.ZERO)).orElseThrow();
+        node.disconnect("first");
+        lock.unlock();
+        node.advance(Duration.ofMinutes(minutes));
+        RtmLockProvider other = new RtmLockProvider(connectWhileFirstIsOffline(), "tasks");
+        assertThat(other.lock(hourly(Duration.ZERO))).isEmpty();
+
+        node.advance(Duration.ofMinutes(1));
+
+        assertThat(other.lock(hourly(Duration.ZERO))).isPresent();
+    }
+
+    @Test
+    void skippedPoll_isNoGrant() {
+        assertThat(firstProvider.lock(hourly(Duration.ZERO))).isPresent();
+        long token = token();
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(6));
+
+        assertThat(new RtmLockProvider(connectWhileFirstIsOffline(), "tasks").lock(hourly(Duration.ZERO)))
+                .isEmpty();
+
+        assertThat(token()).isEqualTo(token);
+    }
+
+    @Test
+    void lateUnlock_leavesTheKeptLockOfAnotherRun() {
+        SimpleLock late = firstProvider.lock(hourly(Duration.ZERO)).orElseThrow();
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(6));
+        node.revoke("tasks", "t");
+        assertThat(new RtmLockProvider(connectWhileFirstIsOffline(), "tasks").lock(hourly(Duration.ZERO)))
+                .isPresent();
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(6));
+        node.reconnect("first");
+        node.advance(Duration.ofMinutes(1));
+
+        late.unlock();
+        node.advance(Duration.ZERO);
+
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void waiter_getsTheLockAfterLockAtLeastFor() {
+        SimpleLock lock = firstProvider.lock(hourly(Duration.ofSeconds(30))).orElseThrow();
+        CompletableFuture<Grant> waiter = node.connect("operator").acquireAsync("tasks", "t", AcquireOptions.CREATE);
+
+        lock.unlock();
+        first.closeAsync();
+
+        node.advance(Duration.ofSeconds(29));
+        assertThat(waiter).isNotDone();
+        node.advance(Duration.ofSeconds(2));
+        assertThat(waiter).isCompleted();
+    }
+
+    @Test
+    void lockAtLeastFor_holdsAgainstAPlainAcquireOfTheSameUser() throws InterruptedException {
+        firstProvider.lock(hourly(Duration.ofMinutes(10))).orElseThrow().unlock();
+        first.close();
+
+        assertThat(node.connect("first").tryAcquire("tasks", "t", AcquireOptions.CREATE))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockThatIsNotRenewable_isKeptWithoutTheProcess(boolean hasFinished) {
+        first.request("setLock", Map.of("channel", "tasks", "lockName", "t", "ttl", 10, "renewable", false))
+                .join();
+        SimpleLock lock = firstProvider
+                .lock(hourly(hasFinished ? Duration.ofMinutes(10) : Duration.ZERO))
+                .orElseThrow();
+        if (hasFinished) {
+            lock.unlock();
+            first.closeAsync();
+        }
+
+        node.disconnect("first");
+        node.advance(Duration.ofMinutes(9));
+
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isEmpty();
+    }
+
+    @Test
+    void processThatIsGoneAfterLockAtLeastFor_keepsItsTaskForLockAtMostFor() {
+        Deque<Runnable> due = new ArrayDeque<>();
+        ScheduledThreadPoolExecutor timers = timersThatReport(Duration.ofMinutes(1), (task, delay) -> due.add(task));
+        assertThat(new RtmLockProvider(first, "tasks", timers).lock(hourly(Duration.ofSeconds(30))))
+                .isPresent();
+        advance(Duration.ofSeconds(30));
+        due.remove().run();
+        advance(Duration.ZERO);
+
+        node.disconnect("first");
+
+        advance(Duration.ofMinutes(59));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isEmpty();
+        advance(Duration.ofSeconds(32));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isPresent();
+    }
+
+    @Test
+    void clientWithoutTheRightToListLocks_keepsItsTaskForTheTtl() {
+        node.refuseNext("getLock", -14010);
+        assertThat(firstProvider.lock(hourly(Duration.ZERO))).isPresent();
+
+        node.disconnect("first");
+
+        node.advance(Duration.ofMinutes(4));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isEmpty();
+        node.advance(Duration.ofMinutes(2));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {900, 60_000})
+    void extension_addsLockAtLeastFor(int millis) {
+        ClockProvider.setClock(Clock.fixed(ClockProvider.now(), ZoneOffset.UTC));
+        firstProvider
+                .lock(hourly(Duration.ZERO))
+                .flatMap(lock -> lock.extend(Duration.ofHours(1), Duration.ofMillis(millis)))
+                .orElseThrow()
+                .unlock();
+
+        node.advance(Duration.ofMillis(millis - 1));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isEmpty();
+        node.advance(Duration.ofSeconds(1));
+        assertThat(secondProvider.lock(hourly(Duration.ZERO))).isPresent();
     }
 
     @Test
@@ -302,14 +460,14 @@ class ScheduledTaskTest {
     void renewalsOfManyTasks_leaveRoomInTheRateLimitForAcquires() {
         List<Long> renewalDelaysMillis = new ArrayList<>();
         ScheduledThreadPoolExecutor timers =
-                timersThatReport(Duration.ofSeconds(10), (task, delay) -> renewalDelaysMillis.add(delay.toMillis()));
+                timersThatReport(Duration.ofHours(1), (task, delay) -> renewalDelaysMillis.add(delay.toMillis()));
         RtmLockProvider provider = new RtmLockProvider(first, "tasks", timers);
         Instant start = ClockProvider.now();
 
         for (int i = 0; i < 8; i++) {
-            // The service stops keeping the lock two hours early, as with a low lock.keepMaxSeconds.
+            // The service's minimum hold time ends two hours early, as with a low lock.keepMaxSeconds.
             Instant later = start.plus(Duration.ofHours(2));
-            LockConfiguration task = new LockConfiguration(later, "t" + i, Duration.ofSeconds(10), Duration.ZERO);
+            LockConfiguration task = new LockConfiguration(later, "t" + i, Duration.ofHours(3), Duration.ofSeconds(10));
             assertThat(provider.lock(task)).isPresent();
         }
 
@@ -366,10 +524,8 @@ class ScheduledTaskTest {
         LockConfiguration task =
                 new LockConfiguration(ClockProvider.now(), "t", Duration.ofMinutes(2), Duration.ofSeconds(60));
         SimpleLock lock = firstProvider.lock(task).orElseThrow();
-        // The service keeps the lock for two minutes, 50 seconds too few, and does not extend that, as with a low
-        // lock.keepMaxSeconds.
-        ClockProvider.setClock(Clock.fixed(ClockProvider.now().minusSeconds(110), ZoneOffset.UTC));
-        node.refuseNext("acquireLock", -14010);
+        // The service's minimum hold time now ends 50 seconds early, as with a low lock.keepMaxSeconds.
+        ClockProvider.setClock(Clock.fixed(ClockProvider.now().minusSeconds(50), ZoneOffset.UTC));
         lock.unlock();
         node.advance(Duration.ZERO);
 
