@@ -321,12 +321,13 @@ journal:
   # The channels to record, such as ["documents", "hall-*"], where * stands for any text. The channels of webhooks are recorded as well.
   # If you remove a channel, its events stay readable until they age out. Without any channel, the journal keeps the limits that it had.
   channels: []
+  # Single locks to record, as CHANNEL/LOCK like in the rights of a token, such as ["room-*/stage"].
+  locks: []
   # For how long an event is kept, such as 30d. To lower this limit or the next, set it on all nodes: a default never lowers it.
   keepSeconds: 604800
   # The memory that the events of one shard may take, at about 1,500 bytes for each hold. Beyond it, the oldest are dropped, even if a
   # webhook has not delivered them. The journals of all shards together also take no more than a quarter of limits.stateBytes.
-  # The default is enough for about 10,000 holds. A busy channel shortens the history of the other channels in its shard. To keep events for
-  # years, let a webhook write them to your database.
+  # A busy channel shortens the history of the others in its shard.
   bytesPerShard: 16777216
 
 # The URLs to which the events of the journal are posted. Each has a name of lower-case letters and digits, which is also part of its
@@ -346,8 +347,9 @@ webhooks:
   #   secretFile: /etc/rtm-locks/shop-webhook
   #   # The Authorization header, if the receiver asks for one. authorizationFile names a file with it instead.
   #   authorization: Bearer ...
-  #   # The default is journal.channels.
+  #   # Without either of these, the webhook gets journal.channels and journal.locks.
   #   channels: ["hall-*"]
+  #   locks: ["room-*/stage"]
   #   # The default is both.
   #   events: [hold.started, hold.ended]
   #   # From 2 to 1000, each request is a batch of up to so many events, which has another form. The default is 1: no batches.

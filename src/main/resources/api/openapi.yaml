@@ -608,7 +608,7 @@ components:
             since: 1772528100000
             waiters: 0
     NoJournal:
-      description: The configuration does not name the channel, and its events have aged out. The cause is NO_JOURNAL.
+      description: The configuration does not name the channel or lock, and its events have aged out. The cause is NO_JOURNAL.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     CursorGone:
       description: |
@@ -747,7 +747,7 @@ components:
         events: {type: array, items: {$ref: "#/components/schemas/HoldEvent"}}
         cursor: {type: string}
         hasMore: {type: boolean, description: Whether the next page can be read at once.}
-        completeSince: {type: integer, format: int64, description: The journal has every event of the channel since this time.}
+        completeSince: {type: integer, format: int64, description: The journal has every event of the recorded locks since this time.}
         recordedUntil: {type: integer, format: int64, description: Present if the journal has stopped recording the channel at this time.}
     HoldPage:
       type: object
@@ -757,7 +757,7 @@ components:
         complete: {type: boolean, description: Whether the journal reaches back to `from` and still records the channel.}
         cursor: {type: string}
         hasMore: {type: boolean, description: Whether the next page can be read at once.}
-        completeSince: {type: integer, format: int64, description: The journal has every event of the channel since this time.}
+        completeSince: {type: integer, format: int64, description: The journal has every event of the recorded locks since this time.}
         recordedUntil: {type: integer, format: int64, description: Present if the journal has stopped recording the channel at this time.}
     HoldEvent:
       type: object
@@ -773,7 +773,7 @@ components:
     Hold:
       type: object
       description: |
-        The time for which one user has a lock. A list of locks has one hold for each lock, and a shared lock has one for each owner.
+        The time for which one user has a lock. A list of locks has one hold for each lock, and a shared lock one for each user and lease.
         `mode` is present only for a shared lock. `until` and the fields after it are present only in a hold that has ended.
 
         `leaseId`, `takenBy` and `ref` are present for a lease. They are those of the latest grant, so a lease that took the lock from its
@@ -787,7 +787,7 @@ components:
         holdId: {type: integer, format: int64,
           description: "The first fencing token of the hold. It identifies the hold in its channel, and is higher for a later hold."}
         fencingToken: {type: integer, format: int64,
-          description: "The latest one, which is higher than `holdId` if another session of the user has continued the hold."}
+          description: "That of the last grant, which is higher than `holdId` if another session of the user has continued the hold."}
         mode: {$ref: "#/components/schemas/Mode"}
         note: {type: string, description: The owner's latest note.}
         leaseId: {type: string}

@@ -2,6 +2,7 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.wire.LockPath;
 import java.util.EnumSet;
 import java.util.List;
@@ -26,11 +27,8 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
         if (equals < 1 || equals == rule.length() - 1) {
             throw new IllegalArgumentException("\"" + rule + "\" is not PATTERN=OPS");
         }
-        List<String> patterns = LockPath.split(rule.substring(0, equals));
-        return new RightsRule(
-                Glob.parse(patterns.get(0)),
-                patterns.size() == 1 ? Glob.ANY : Glob.parse(patterns.get(1)),
-                rights(rule.substring(equals + 1)));
+        LockPattern pattern = LockPath.pattern(rule.substring(0, equals));
+        return new RightsRule(pattern.channel(), pattern.lock(), rights(rule.substring(equals + 1)));
     }
 
     boolean allows(Right right, String channelName, String lockName) {
@@ -64,9 +62,8 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
     /** The rule in the syntax of a token: {@code PATTERN=OPS}. */
     @Override
     public String toString() {
-        String pattern = channelPattern + (lockPattern.equals(Glob.ANY) ? "" : "/" + lockPattern);
-        return pattern
-                + '='
+        return new LockPattern(channelPattern, lockPattern)
+                + "="
                 + (rights.equals(Right.OF_SESSIONS)
                         ? "*"
                         : rights.stream().map(Right::tokenName).collect(Collectors.joining(",")));

@@ -121,6 +121,7 @@ public enum ConfigKey {
     LOCK_KEEP_MAX_SECONDS("lock.keepMaxSeconds", TableLimits::keepSecondsMax, seconds(1, 86_400)),
 
     JOURNAL_CHANNELS("journal.channels", "", listOf(ValueRule.CHANNEL_PATTERN)),
+    JOURNAL_LOCKS("journal.locks", "", listOf(ValueRule.LOCK_PATTERN)),
     JOURNAL_KEEP_SECONDS("journal.keepSeconds", "604800", seconds(1, 31_622_400)),
     JOURNAL_BYTES_PER_SHARD("journal.bytesPerShard", "16777216", integer(16_384, 1_073_741_824)),
 

@@ -4,8 +4,10 @@ package io.rtmlocks.config;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.support.outbound.OutboundSettings;
+import io.rtmlocks.wire.LockPath;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.Arrays;
@@ -131,17 +133,21 @@ record ConfigReader(ResolvedSettings settings) {
         return Integer.parseInt(settings.valueText(key));
     }
 
-    /** The journal records the channels of every webhook, even if {@code journal.channels} does not list them. */
+    /** The journal records the channels and locks of every webhook, even if its own settings do not list them. */
     private @Nullable JournalSettings journal() {
         List<Glob> named = ValueRule.splitList(text(ConfigKey.JOURNAL_CHANNELS)).stream()
                 .map(Glob::parse)
                 .toList();
-        List<JournalSettings.Webhook> webhooks = settings.webhooks().filters(named);
+        List<LockPattern> namedLocks = ValueRule.splitList(text(ConfigKey.JOURNAL_LOCKS)).stream().map(LockPath::pattern).toList();
+        List<JournalSettings.Webhook> webhooks = settings.webhooks().filters(named, namedLocks);
+        List<LockPattern> locks = Stream.concat(
+                        namedLocks.stream(), webhooks.stream().flatMap(webhook -> webhook.locks().stream()))
+                .toList();
         List<Glob> channels = Stream.concat(
                         named.stream(), webhooks.stream().flatMap(webhook -> webhook.channels().stream()))
                 .toList();
         long keepMillis = TimeUnit.SECONDS.toMillis(number(ConfigKey.JOURNAL_KEEP_SECONDS));
-        return channels.isEmpty()
+        return channels.isEmpty() && locks.isEmpty()
                 ? null
                 : new JournalSettings(
                         channels,
@@ -149,7 +155,8 @@ record ConfigReader(ResolvedSettings settings) {
                         number(ConfigKey.JOURNAL_BYTES_PER_SHARD),
                         webhooks,
                         isDefault(ConfigKey.JOURNAL_KEEP_SECONDS),
-                        isDefault(ConfigKey.JOURNAL_BYTES_PER_SHARD));
+                        isDefault(ConfigKey.JOURNAL_BYTES_PER_SHARD),
+ locks);
     }
 
     private boolean isDefault(ConfigKey key) {

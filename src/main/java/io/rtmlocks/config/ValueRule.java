@@ -3,6 +3,7 @@ package io.rtmlocks.config;
 
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.wire.LockPath;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
@@ -73,6 +74,8 @@ public record ValueRule(
 
     static final ValueRule CHANNEL_PATTERN =
             matching("the name of a channel, in which * stands for any text", "\\P{Cntrl}{1,256}");
+    static final ValueRule LOCK_PATTERN = new ValueRule(
+            "CHANNEL/LOCK, in which * stands for any text, and \\/ for a slash inside a name", ValueRule::isLockPattern);
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,12}) ?(ms|s|m|h|d)?");
@@ -128,6 +131,14 @@ public record ValueRule(
 
     private static ValueRule matching(String description, String regex) {
         return new ValueRule(description, Pattern.compile(regex).asMatchPredicate());
+    }
+
+    private static boolean isLockPattern(String value) {
+        try {
+            return LockPath.split(value).stream().allMatch(CHANNEL_PATTERN.condition);
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     static ValueRule integer(long min, long max) {

@@ -5,10 +5,12 @@ import io.rtmlocks.config.ResolvedSettings.Value;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.shard.webhook.WebhookTarget;
 import io.rtmlocks.support.outbound.HttpUrl;
 import io.rtmlocks.support.outbound.OutboundSettings;
 import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.wire.LockPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,11 +35,12 @@ final class WebhookSettings {
     private static final String AUTHORIZATION = "authorization";
     private static final String FILE = "File";
     private static final String CHANNELS = "channels";
+    private static final String LOCKS = "locks";
     private static final String EVENTS = "events";
     private static final String BATCH_SIZE = "batchSize";
     private static final int BATCH_SIZE_MAX = 1_000;
     private static final List<String> FIELDS =
-            List.of(URL, SECRET, SECRET + FILE, AUTHORIZATION, AUTHORIZATION + FILE, CHANNELS, EVENTS, BATCH_SIZE);
+            List.of(URL, SECRET, SECRET + FILE, AUTHORIZATION, AUTHORIZATION + FILE, CHANNELS, LOCKS, EVENTS, BATCH_SIZE);
     private static final Pattern PATH = Pattern.compile(SECTION + "\\.([a-z][a-z0-9]{0,31})\\.(\\w+)");
     private static final Pattern VARIABLE = Pattern.compile("RTM_WEBHOOKS_([A-Z][A-Z0-9]{0,31})_([A-Z_]+)");
 
@@ -158,24 +161,29 @@ final class WebhookSettings {
         }
     }
 
-    /** @param journalChannels the patterns in {@code journal.channels}, which are the default for a webhook that lists no channels */
-    List<JournalSettings.Webhook> filters(List<Glob> journalChannels) {
+    /** The arguments are the journal's own patterns, which are the default for a webhook that lists neither channels nor locks. */
+    List<JournalSettings.Webhook> filters(List<Glob> journalChannels, List<LockPattern> journalLocks) {
         List<JournalSettings.Webhook> filters = new ArrayList<>();
         for (String name : fieldsByName.keySet()) {
             List<Glob> own = list(name, CHANNELS, ValueRule.CHANNEL_PATTERN).stream()
                     .map(Glob::parse)
                     .toList();
+            List<LockPattern> ownLocks = list(name, LOCKS, ValueRule.LOCK_PATTERN).stream()
+                    .map(LockPath::pattern)
+                    .toList();
+            boolean hasOwn = !text(name, CHANNELS).isEmpty() || !text(name, LOCKS).isEmpty();
             List<String> events = list(name, EVENTS, ValueRule.oneOf(Hold.STARTED, Hold.ENDED));
             require(
-                    !own.isEmpty() || !journalChannels.isEmpty(),
+                    hasOwn || !journalChannels.isEmpty() || !journalLocks.isEmpty(),
                     name,
                     CHANNELS,
                     "name the channels here, or in journal.channels");
             filters.add(new JournalSettings.Webhook(
                     name,
-                    own.isEmpty() ? journalChannels : own,
+                    hasOwn ? own : journalChannels,
                     events.isEmpty() || events.contains(Hold.STARTED),
-                    events.isEmpty() || events.contains(Hold.ENDED)));
+                    events.isEmpty() || events.contains(Hold.ENDED),
+ hasOwn ? ownLocks : journalLocks));
         }
         return filters;
     }
@@ -183,7 +191,7 @@ final class WebhookSettings {
     private List<String> list(String name, String field, ValueRule element) {
         String problem = ValueRule.listOf(element).problemOf(text(name, field));
         require(problem == null, name, field, String.valueOf(problem));
-        return ValueRule.splitList(text(name, field));
+        return problem == null ? ValueRule.splitList(text(name, field)) : List.of();
     }
 
     /** The section as {@code config show} prints it; no lines if there are no webhooks. */

@@ -4,10 +4,13 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.LockLimits;
 import io.rtmlocks.lock.model.Request;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The grants of one lock, the oldest first. There are several only if the lock is shared. */
@@ -20,6 +23,9 @@ final class Grants {
 
     /** All grants except the first. They are stored separately because few locks are shared, and the rest need no set of their own. */
     private Set<Grant> others = Set.of();
+
+    /** The {@link #others} by their user ids. */
+    private Map<String, List<Grant>> othersByUser = Map.of();
 
     /** @return the oldest grant, null while the lock is free */
     @Nullable
@@ -84,6 +90,13 @@ final class Grants {
                 || (isShared && first.terms.isShared() && (limits.maxHolders() == 0 || staying < limits.maxHolders()));
     }
 
+    /** @return the grants of this user, the oldest first */
+    Stream<Grant> ofUser(String userId) {
+        return Stream.concat(
+                Stream.ofNullable(first).filter(grant -> grant.session.userId.equals(userId)),
+                othersByUser.getOrDefault(userId, List.of()).stream());
+    }
+
     int size() {
         return first == null ? 0 : 1 + others.size();
     }
@@ -93,23 +106,42 @@ final class Grants {
         if (first == null) {
             first = grant;
         } else {
-            others = others.isEmpty() ? new LinkedHashSet<>() : others;
-            others.add(grant);
+            addOther(grant);
         }
     }
 
     void remove(Grant grant) {
         if (grant != first) {
-            others.remove(grant);
+            removeOther(grant);
         } else if (others.isEmpty()) {
             first = null;
         } else {
             first = others.iterator().next();
-            others.remove(first);
+            removeOther(first);
         }
-        others = others.isEmpty() ? Set.of() : others;
         if (grant.isVisible && size() >= VISIBLE_MAX) {
             visible().get(VISIBLE_MAX - 1).isVisible = true;
+        }
+    }
+
+    private void addOther(Grant grant) {
+        if (others.isEmpty()) {
+            others = new LinkedHashSet<>();
+            othersByUser = new HashMap<>();
+        }
+        others.add(grant);
+        othersByUser.computeIfAbsent(grant.session.userId, any -> new ArrayList<>(1)).add(grant);
+    }
+
+    private void removeOther(Grant grant) {
+        others.remove(grant);
+        othersByUser.computeIfPresent(grant.session.userId, (userId, grants) -> {
+            grants.remove(grant);
+            return grants.isEmpty() ? null : grants;
+        });
+        if (others.isEmpty()) {
+            others = Set.of();
+            othersByUser = Map.of();
         }
     }
 

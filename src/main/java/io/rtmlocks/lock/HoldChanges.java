@@ -7,6 +7,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,10 @@ final class HoldChanges {
     /** @param former the user's earlier grant that this one continues, null for none */
     void onGranted(Grant grant, @Nullable Grant former) {
         if (former == null) {
-            if (context.journal.covers(grant.lock.channelKey())) {
+            Grant shared = otherSessionGrants(grant).findFirst().orElse(null);
+            if (shared != null) {
+                grant.holdStart = Views.holdStart(shared);
+            } else if (context.journal.covers(grant.lock.channelKey(), grant.lock.name())) {
                 changes.add(Views.hold(grant, null));
             }
         } else if (context.knows(FormatVersion.JOURNAL)) {
@@ -40,9 +44,26 @@ final class HoldChanges {
         }
     }
 
-    /** Records the end of a hold. It is not called when a session leaves a {@linkplain Keep kept} lock, because that hold continues. */
+    /**
+     * Records the end of a hold, unless another grant is still part of it. The caller removes the grant before it ends the next one. This
+     * is not called when a session leaves a {@linkplain Keep kept} lock, because that hold continues.
+     */
     void onEnded(Grant grant, LockEvent.Cause cause) {
-        changes.add(Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
+        Hold hold = Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation));
+        if (otherSessionGrants(grant).noneMatch(other -> Views.holdStart(other).equals(hold.start()))) {
+            changes.add(hold);
+        }
+    }
+
+    /**
+     * The grants with which this one can form a hold, the oldest first. A shared lease is a hold of its own, because a backend may take
+     * several for one user, and relies on an event with the id of each.
+     */
+    private Stream<Grant> otherSessionGrants(Grant grant) {
+        if (!grant.terms.isShared() || grant.terms.lease() != null || !context.knows(FormatVersion.SHARED_HOLDS)) {
+            return Stream.empty();
+        }
+        return grant.lock.grants.ofUser(grant.session.userId).filter(other -> other != grant && other.terms.lease() == null);
     }
 
     /** Runs the steps, and marks the holds that they end as committed. */

@@ -340,11 +340,7 @@ public final class OperatorView {
     /** @return the ongoing holds of a lock. If a lock is shared by very many owners, only those with the oldest grants are included */
     public List<Hold> lastingHolds(ChannelKey key, String lockName) {
         Lock lock = table.channels.findLock(key, lockName);
-        return lock == null
-                ? List.of()
-                : lock.grants.visible().stream()
-                        .map(grant -> Views.hold(grant, null))
-                        .toList();
+        return lock == null ? List.of() : Views.lastingHolds(lock.grants.visible());
     }
 
     /** @return the ended holds of a lock that the journal has recorded, the latest first */

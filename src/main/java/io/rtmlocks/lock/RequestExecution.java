@@ -280,7 +280,6 @@ final class RequestExecution {
         Map<String, Lock> locks = channels.getOrNew(query.channel()).locks;
         String lockName = query.lockName();
         return (lockName.isEmpty() ? locks.values().stream() : Stream.ofNullable(locks.get(lockName)))
-                .flatMap(lock -> lock.grants.toList().stream())
-                .map(grant -> Views.hold(grant, null));
+                .flatMap(lock -> Views.lastingHolds(lock.grants.toList()).stream());
     }
 }

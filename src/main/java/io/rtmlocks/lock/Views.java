@@ -8,7 +8,9 @@ import io.rtmlocks.lock.model.LockView.OwnerView;
 import io.rtmlocks.lock.model.Profile;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.QueueView.WaiterPosition;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -139,6 +141,13 @@ final class Views {
                 grant.note(),
                 grant.terms.lease(),
                 end);
+    }
+
+    /** The holds that these grants of one lock are part of, each with its latest grant. */
+    static List<Hold> lastingHolds(List<Grant> grants) {
+        Map<Hold.Start, Hold> holds = new LinkedHashMap<>();
+        grants.forEach(grant -> holds.put(holdStart(grant), hold(grant, null)));
+        return List.copyOf(holds.values());
     }
 
     static Hold.Start holdStart(Grant grant) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.LockPattern;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Parses the notation {@code CHANNEL/LOCK}, which is used on the command line and in the rights of a login token. A backslash escapes the
- * next character: {@code docs\/2024/plan} is the lock "plan" in the channel "docs/2024".
+ * Parses the notation {@code CHANNEL/LOCK}, which is used on the command line, in settings and in the rights of a login token. A backslash
+ * escapes the next character: {@code docs\/2024/plan} is the lock "plan" in the channel "docs/2024".
  */
 public final class LockPath {
 
@@ -34,6 +36,16 @@ public final class LockPath {
             throw new IllegalArgumentException("\"" + path + "\" is neither channel nor channel/lock");
         }
         return List.of(path.substring(0, slash), path.substring(slash + 1));
+    }
+
+    /**
+     * Reads a pattern, in which {@code *} stands for any text. {@code CHANNEL} alone means all locks of the channel.
+     *
+     * @throws IllegalArgumentException when a part is empty or there is more than one slash
+     */
+    public static LockPattern pattern(String path) {
+        List<String> parts = split(path);
+        return new LockPattern(Glob.parse(parts.get(0)), parts.size() == 1 ? Glob.ANY : Glob.parse(parts.get(1)));
     }
 
     private static int indexOfSlash(String path, int from) {

@@ -4,15 +4,21 @@ package io.rtmlocks.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.webhook.Receiver;
+import io.rtmlocks.wire.LockPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,13 +65,39 @@ class WebhookSettingsTest {
                                 new JournalSettings.Webhook("shop", List.of(halls), false, true),
                                 new JournalSettings.Webhook("audit", List.of(documents), true, true)),
                         false,
-                        true));
+                        true,
+                        List.of()));
         assertThat(config.webhooks())
                 .map(target -> target.url() + target.url().pathAndQuery())
                 .containsExactly("http://audit_log:8000/", "https://shop.example.com/hooks?key=hidden");
         assertThat(settings.displayedWebhooks() + " " + config)
                 .contains("shop.example.com")
                 .doesNotContain(SECRET, "hidden");
+    }
+
+    @Test
+    void slash_separatesTheLockInLocksAndIsPartOfTheNameInChannels() {
+        TableLimits limits = Config.of(Map.of(
+                        "journal.channels", "docs/20*",
+                        "journal.locks", "a\\/b/c",
+                        "webhooks.shop.url", "https://example.com",
+                        "webhooks.shop.secret", SECRET,
+                        "webhooks.shop.locks", "room-*/stage"))
+                .lockTable();
+        JournalSettings journal = Objects.requireNonNull(limits.journal());
+
+        assertThat(List.of("docs/2024 x", "docs 2024", "a/b c", "a/b d", "room-1 stage", "room-1 shape"))
+                .filteredOn(lock -> journal.covers(new ChannelKey(ChannelType.MESSAGE, lock.split(" ", -1)[0]), lock.split(" ", -1)[1]))
+                .containsExactly("docs/2024 x", "a/b c", "room-1 stage");
+        assertThat(journal.webhooks())
+                .containsExactly(new JournalSettings.Webhook("shop", List.of(), true, true, List.of(LockPath.pattern("room-*/stage"))));
+        assertThat(limits.forVersion(FormatVersion.SHARED_HOLDS - 1).journal())
+                .as("what replicas without patterns for locks understand")
+                .isEqualTo(new JournalSettings(
+                        journal.channels(),
+                        journal.keepMillis(),
+                        journal.bytesMax(),
+                        List.of(new JournalSettings.Webhook("shop", List.of(), true, true))));
     }
 
     @Test
@@ -84,6 +116,7 @@ class WebhookSettingsTest {
                     authorization | Bearer c2hvcnQ…          | one line of ASCII
                     channels   | ''                          | name the channels
                     channels   | 'a,,b'                      | the name of a channel
+                    locks      | a/b/c                       | CHANNEL/LOCK
                     events     | hold.lost                   | hold.started or hold.ended
                     batchSize  | 0                           | RTM_WEBHOOKS_SHOP_BATCH_SIZE
                     uri        | x                           | webhooks.shop.uri is not a setting

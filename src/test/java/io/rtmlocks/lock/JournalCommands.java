@@ -10,7 +10,9 @@ import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalPage;
 import io.rtmlocks.lock.model.JournalQuery;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.wire.LockPath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The commands of a script that concern the journal.
  *
  * <pre>
- * journal on c,hall* keep=1h bytes=2000 webhooks=shop,audit:ends   other settings under the same leader
+ * journal on c,hall/L* keep=1h bytes=2000 webhooks=shop,audit:ends  other settings under the same leader
  * journal off
  * journal events lock=L after=A limit=2                            prints a page, and names its cursor with the next letter
  * journal holds lock=L from=10s to=20s                             the same for a period, counted from the start of the script
@@ -69,12 +71,14 @@ final class JournalCommands {
     }
 
     private static JournalSettings settings(ScriptLine line) {
-        List<Glob> channels = Stream.of(line.word().split(",")).map(Glob::parse).toList();
+        List<String> patterns = List.of(line.word().split(","));
+        List<Glob> channels = patterns.stream().filter(each -> !each.contains("/")).map(Glob::parse).toList();
+        List<LockPattern> locks = patterns.stream().filter(each -> each.contains("/")).map(LockPath::pattern).toList();
         List<JournalSettings.Webhook> webhooks = Stream.of(
                         line.option("webhooks", "").split(","))
                 .filter(name -> !name.isEmpty())
                 .map(name ->
-                        new JournalSettings.Webhook(name.replace(":ends", ""), channels, !name.endsWith(":ends"), true))
+                        new JournalSettings.Webhook(name.replace(":ends", ""), channels, !name.endsWith(":ends"), true, locks))
                 .toList();
         String keep = line.optionOrNull("keep");
         String bytes = line.optionOrNull("bytes");
@@ -84,7 +88,8 @@ final class JournalCommands {
                 bytes == null ? 1_000_000 : Long.parseLong(bytes),
                 webhooks,
                 keep == null,
-                bytes == null);
+                bytes == null,
+ locks);
     }
 
     private JournalQuery query(String verb, ScriptLine line) {

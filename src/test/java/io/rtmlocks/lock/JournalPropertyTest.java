@@ -130,21 +130,21 @@ class JournalPropertyTest {
             changes.forEach(hold -> followers.stream()
                     .filter(each -> each.follows(hold))
                     .forEach(each -> {
-                        if (settings != null && settings.covers(hold.channel())) {
+                        if (settings != null && settings.covers(hold.channel(), hold.lockName())) {
                             each.unread.add(Change.of(hold));
-                        } else {
+                        } else if (!each.lockName.isEmpty() || !recordsAnyLock(settings, each.channel)) {
                             each.hasMissedChanges = true;
                         }
                     }));
             changes.stream().filter(hold -> hold.end() != null).forEach(recordedEnds::add);
-            recordedEnds.removeIf(hold -> settings == null || !settings.covers(hold.channel()));
+            recordedEnds.removeIf(hold -> settings == null || !settings.covers(hold.channel(), hold.lockName()));
             assertThat(table.journal().bytes()).isLessThanOrEqualTo(settings == null ? 0 : settings.bytesMax());
             backlogs.forEach((name, backlog) -> assertThat(
                             backlog.isEmpty() || table.journal().backlogOf(name) != null)
                     .as("seed %d: the backlog of %s is kept", config.seed(), name)
                     .isTrue());
             if (settings != null) {
-                changes.removeIf(hold -> !settings.covers(hold.channel()));
+                changes.removeIf(hold -> !settings.covers(hold.channel(), hold.lockName()));
                 settings.webhooks()
                         .forEach(webhook ->
                                 check(webhook, Objects.requireNonNull(backlogs.get(webhook.name())), changes));
@@ -154,6 +154,12 @@ class JournalPropertyTest {
                 follow(follower);
                 checkPeriod(follower);
             }
+        }
+
+        /** Whoever reads a whole channel gets the events of those locks that the settings name. */
+        private static boolean recordsAnyLock(@Nullable JournalSettings settings, ChannelKey channel) {
+            return settings != null
+                    && settings.patterns().stream().anyMatch(each -> each.channel().matches(channel.name()));
         }
 
         private List<JournalEntry> entries() {
@@ -277,7 +283,8 @@ class JournalPropertyTest {
                     && (hold.end() == null || hold.end().utcMillis() >= fromMillis);
             assertThat(found).doesNotHaveDuplicates().allMatch(isWanted);
             if (page.cursor() != null && page.covers(period)) {
-                Stream.concat(recordedEnds.stream(), lasting()).filter(isWanted).forEach(hold -> {
+                Stream<Hold> recorded = lasting().filter(hold -> table.journal().covers(hold.channel(), hold.lockName()));
+                Stream.concat(recordedEnds.stream(), recorded).filter(isWanted).forEach(hold -> {
                     seen.add("holds");
                     assertThat(found).contains(hold);
                 });

@@ -7,9 +7,12 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalQuery;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.wire.LockPath;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@link RandomCommands} that concerns the journal: changing settings, reads, and reports of webhooks. */
@@ -70,13 +73,13 @@ final class RandomJournals {
     }
 
     TableLimits withJournal(TableLimits limits) {
-        if (random.nextInt(12) == 0) {
+        if (random.nextInt(6) == 0) {
             return limits;
         }
         List<JournalSettings.Webhook> webhooks = WEBHOOKS.stream()
                 .filter(name -> random.nextInt(5) > 0)
                 .map(name ->
-                        new JournalSettings.Webhook(name, patterns(), random.nextInt(4) > 0, random.nextInt(8) > 0))
+                        new JournalSettings.Webhook(name, patterns(), random.nextInt(4) > 0, random.nextInt(8) > 0, lockPatterns()))
                 .toList();
         return limits.withJournal(new JournalSettings(
                 patterns(),
@@ -84,12 +87,21 @@ final class RandomJournals {
                 random.nextBoolean() ? 6_000 : 60_000,
                 webhooks,
                 random.nextInt(4) == 0,
-                random.nextInt(4) == 0));
+                random.nextInt(4) == 0,
+                lockPatterns()));
+    }
+
+    private List<LockPattern> lockPatterns() {
+        return Stream.of("c0/*", "c*/" + config.locks().get(0), "c1/" + config.locks().get(config.locks().size() - 1))
+                .filter(any -> random.nextInt(3) == 0)
+                .map(LockPath::pattern)
+                .toList();
     }
 
     private List<Glob> patterns() {
+        boolean hasFew = random.nextInt(3) == 0;
         return PATTERNS.stream()
-                .filter(any -> random.nextInt(3) > 0)
+                .filter(any -> hasFew ? random.nextInt(8) == 0 : random.nextInt(3) > 0)
                 .map(Glob::parse)
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.version.Since;
 import java.util.Iterator;
@@ -17,7 +18,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the start and the end of each {@link Hold} in the channels that the operator has configured, and which of these entries each
+ * Records the start and the end of each {@link Hold} of the locks that the operator has configured, and which of these entries each
  * webhook has received. The journal is part of the replicated state of a lock table. A webhook's <em>backlog</em> is its undelivered
  * entries, and a <em>gap</em> is a period in which it may have missed events.
  *
@@ -28,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * any command, if over size or age limit | the oldest are dropped       | has a gap, if they were in its backlog
  * WebhookDelivered                       |                              | drops the delivered entries and gap notice
  * WebhookSkipped                         |                              | skips that entry, and has a gap
- * settings with a new channel pattern    | are complete from now on     |
+ * settings with a new pattern            | are complete from now on     |
  * settings with a new webhook            |                              | has a gap until now
  * the first settings after a restore     | are complete from now on     | has a gap until now
- * settings without a channel pattern     | stay readable, and age out   |
+ * settings without a pattern             | stay readable, and age out   |
  * settings without a webhook             |                              | is paused, and keeps its backlog
  * settings with a paused webhook again   |                              | has a gap until now
  * settings that narrow a webhook         |                              | keeps its backlog
@@ -66,22 +67,34 @@ public final class Journal {
     }
 
     /**
-     * The journal has recorded the channels that match {@code pattern} without interruption since the command with this log index and time.
+     * The journal has recorded the locks that match a pattern without interruption since the command with this log index and time.
      *
+     * @param pattern for the name of the channel
      * @param end null while they are being recorded
+     * @param lockPattern null for all locks
      */
     public record Coverage(
             Glob pattern,
             long index,
             long utcMillis,
-            @Since(22) @Nullable End end) {
+            @Since(22) @Nullable End end,
+            @Since(22) @Nullable Glob lockPattern) {
+
+        private static Coverage startedBy(LockPattern locks, End command) {
+            Glob lockPattern = locks.lock().equals(Glob.ANY) ? null : locks.lock();
+            return new Coverage(locks.channel(), command.index, command.utcMillis, null, lockPattern);
+        }
+
+        LockPattern locks() {
+            return new LockPattern(pattern, lockPattern == null ? Glob.ANY : lockPattern);
+        }
 
         private long endIndex() {
             return end == null ? Long.MAX_VALUE : end.index;
         }
 
         private Coverage endedBy(End newEnd) {
-            return end == null ? new Coverage(pattern, index, utcMillis, newEnd) : this;
+            return end == null ? new Coverage(pattern, index, utcMillis, newEnd, lockPattern) : this;
         }
 
         private boolean hasEndedBefore(long limitUtcMillis) {
@@ -151,17 +164,19 @@ public final class Journal {
         return new Counts(bytes(), backlog, nowUtcMillis - oldestUtcMillis);
     }
 
-    public boolean covers(ChannelKey channel) {
-        return settings != null && settings.covers(channel);
+    public boolean covers(ChannelKey channel, String lockName) {
+        return settings != null && settings.covers(channel, lockName);
     }
 
     /**
+     * @param lockName empty for any lock of the channel
      * @param keptFromMillis the time of the oldest entries that are still readable
-     * @return the coverages under which the channel is being recorded, or else was last recorded; the oldest first
+     * @return the coverages under which the lock is being recorded, or else was last recorded; the oldest first
      */
-    List<Coverage> coveragesOf(ChannelKey channel, long keptFromMillis) {
+    List<Coverage> coveragesOf(ChannelKey channel, String lockName, long keptFromMillis) {
         List<Coverage> matching = coverages.stream()
                 .filter(each -> each.pattern.matches(channel.name()) && !each.hasEndedBefore(keptFromMillis))
+                .filter(each -> lockName.isEmpty() || each.locks().lock().matches(lockName))
                 .toList();
         long lastEndIndex =
                 matching.stream().mapToLong(Coverage::endIndex).max().orElse(0);
@@ -220,19 +235,18 @@ public final class Journal {
     }
 
     private List<Coverage> coveragesUnder(JournalSettings next, End now, boolean retains) {
-        Map<Glob, Coverage> byPattern = new LinkedHashMap<>();
+        List<LockPattern> patterns = next.patterns();
+        Map<LockPattern, Coverage> byPattern = new LinkedHashMap<>();
         for (Coverage coverage : coverages) {
-            if (next.channels().contains(coverage.pattern)) {
+            if (patterns.contains(coverage.locks())) {
                 if (coverage.end == null) {
-                    byPattern.put(coverage.pattern, coverage);
+                    byPattern.put(coverage.locks(), coverage);
                 }
             } else if (retains && !coverage.hasEndedBefore(now.utcMillis - next.keepMillis())) {
-                byPattern.put(coverage.pattern, coverage.endedBy(now));
+                byPattern.put(coverage.locks(), coverage.endedBy(now));
             }
         }
-        next.channels()
-                .forEach(pattern ->
-                        byPattern.putIfAbsent(pattern, new Coverage(pattern, now.index, now.utcMillis, null)));
+        patterns.forEach(pattern -> byPattern.putIfAbsent(pattern, Coverage.startedBy(pattern, now)));
         return List.copyOf(byPattern.values());
     }
 
@@ -258,9 +272,9 @@ public final class Journal {
         return last;
     }
 
-    /** Records the start or the end of a hold, if its channel has a journal. */
+    /** Records the start or the end of a hold, if the settings cover its lock. */
     public void add(Hold hold) {
-        if (covers(hold.channel())) {
+        if (covers(hold.channel(), hold.lockName())) {
             Position position = advance(hold.changedUtcMillis());
             JournalEntry entry = new JournalEntry(position.seq, position.utcMillis, hold);
             keep(entry);

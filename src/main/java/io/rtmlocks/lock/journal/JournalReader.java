@@ -46,7 +46,7 @@ public final class JournalReader {
     public JournalPage read(long nowUtcMillis) {
         JournalSettings settings = journal.settings();
         long keptFromMillis = settings == null ? 0 : nowUtcMillis - settings.keepMillis();
-        List<Journal.Coverage> coverages = journal.coveragesOf(query.channel(), keptFromMillis);
+        List<Journal.Coverage> coverages = journal.coveragesOf(query.channel(), query.lockName(), keptFromMillis);
         if (coverages.isEmpty()) {
             return JournalPage.refused(query, JournalPage.Outcome.NO_JOURNAL);
         }
@@ -67,20 +67,31 @@ public final class JournalReader {
             holdId = after.holdId();
         }
         JournalQuery.Period period = query.period();
-        boolean hasMore = readEntries(period) || (period != null && readLasting(period));
-        Journal.Coverage oldest = coverages.get(0);
-        Journal.End end = oldest.end();
+        boolean hasMore = readEntries(period) || (period != null && readLasting(period, coverages));
+        Journal.Coverage complete = completeOne(coverages);
+        Journal.End end = complete.end();
         return new JournalPage(
                 query.channel(),
                 period,
                 JournalPage.Outcome.FOUND,
                 List.copyOf(found),
-                new JournalQuery.Cursor(originOf(oldest), seq, holdId),
+                new JournalQuery.Cursor(originOf(complete), seq, holdId),
                 hasMore,
                 Math.max(
-                        oldest.utcMillis(),
+                        complete.utcMillis(),
                         Math.max(keptFromMillis, journal.dropped().utcMillis() + 1)),
                 end == null ? 0 : end.utcMillis());
+    }
+
+    /**
+     * Finds the coverage since which the answer is complete: the oldest that includes all requested locks. If only some locks of the
+     * requested channel are recorded, the answer is about those, and is complete since the latest of them was added.
+     */
+    private Journal.Coverage completeOne(List<Journal.Coverage> coverages) {
+        return coverages.stream()
+                .filter(each -> !query.lockName().isEmpty() || each.locks().lock().matchesAll())
+                .findFirst()
+                .orElse(coverages.get(coverages.size() - 1));
     }
 
     private void add(Hold hold) {
@@ -118,10 +129,11 @@ public final class JournalReader {
     }
 
     /** @return whether more ongoing holds remain for the next page */
-    private boolean readLasting(JournalQuery.Period period) {
+    private boolean readLasting(JournalQuery.Period period, List<Journal.Coverage> coverages) {
         Iterator<Hold> lasting = lastingHolds
                 .get()
                 .filter(hold -> hold.start().id() > holdId && hold.overlaps(period))
+                .filter(hold -> coverages.stream().anyMatch(each -> each.locks().lock().matches(hold.lockName())))
                 .sorted(Comparator.comparingLong(hold -> hold.start().id()))
                 .iterator();
         while (lasting.hasNext() && !isFull()) {

@@ -4,7 +4,7 @@
  * user has a lock. Only the lock table changes the journal.
  *
  * <p>At the end of each command, the table reports the holds that have started and ended. Every end becomes an effect, from which a replica
- * keeps the history for operators and the histogram of hold times. In the channels that the settings name, starts and ends also go into the
+ * keeps the history for operators and the histogram of hold times. For the locks that the settings name, starts and ends also go into the
  * {@link Journal}, which has an index for each channel and each lock. Its entries are immutable and only ever appended, so a snapshot reads
  * them without copying.
  *

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The period during which one user has a lock. A hold spans several grants if the lock passes from one session of the user to another, by
- * being kept for the user or moved.
+ * being kept for the user or moved, or if several sessions of the user share the lock.
  *
  * <p>The journal records holds instead of grants. Suppose that a shop reserves a seat with a lock that outlives its session. When the user
  * reloads the page, the lock gets a new grant. If the shop were told that the old grant had ended, it would restock the seat and sell it
  * twice.
  *
- * @param fencingToken the token of the hold's latest grant
+ * @param fencingToken the token of the hold's latest grant; once it has ended, of the grant that ended last
  * @param lease null unless the latest grant is part of a lease
  * @param end null while the hold lasts
  */

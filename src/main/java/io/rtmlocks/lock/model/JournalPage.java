@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param holds for a query of events, each hold as it was when it started or ended
  * @param cursor null unless the outcome is {@code FOUND}
  * @param hasMore whether there are more results, which can be read immediately
- * @param completeSinceUtcMillis the time since which the journal has the start and the end of every hold in the channel
+ * @param completeSinceUtcMillis the time since which the journal has the start and the end of every hold of the recorded locks
  * @param recordedUntilUtcMillis when the journal stopped recording the channel; 0 while it records
  */
 @Since(15)
@@ -29,7 +29,7 @@ public record JournalPage(
 
     public enum Outcome {
         FOUND,
-        /** The journal does not record this channel, and keeps no entries of it. */
+        /** The journal does not record this channel or lock, and keeps no entries of it. */
         NO_JOURNAL,
         /** Entries after the cursor have been dropped. */
         CURSOR_EXPIRED,

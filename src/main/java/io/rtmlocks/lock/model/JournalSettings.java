@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param bytesMax the limit for {@code Journal.bytes}
  * @param isKeepDefault whether {@code keepMillis} is only a default, which does not lower the limit that a journal has
  * @param isBytesDefault the same for {@code bytesMax}
+ * @param locks patterns for further locks that are recorded
  */
 public record JournalSettings(
         List<Glob> channels,
@@ -24,22 +25,29 @@ public record JournalSettings(
         long bytesMax,
         List<Webhook> webhooks,
         @Since(22) boolean isKeepDefault,
-        @Since(22) boolean isBytesDefault) {
+        @Since(22) boolean isBytesDefault,
+        @Since(22) List<LockPattern> locks) {
 
     public JournalSettings(List<Glob> channels, long keepMillis, long bytesMax, List<Webhook> webhooks) {
-        this(channels, keepMillis, bytesMax, webhooks, false, false);
+        this(channels, keepMillis, bytesMax, webhooks, false, false, List.of());
     }
 
     public JournalSettings {
-        channels = sorted(channels.stream());
+        channels = sorted(channels);
+        locks = sortedLocks(locks);
         webhooks = webhooks.stream().sorted(Comparator.comparing(Webhook::name)).toList();
     }
 
     /** Which entries a webhook gets. Its URL and its secrets are not replicated. */
-    public record Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds) {
+    public record Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds, @Since(22) List<LockPattern> locks) {
+
+        public Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds) {
+            this(name, channels, withStarts, withEnds, List.of());
+        }
 
         public Webhook {
-            channels = sorted(channels.stream());
+            channels = sorted(channels);
+            locks = sortedLocks(locks);
         }
 
         /** A webhook that is not configured, and only keeps its backlog. */
@@ -48,16 +56,16 @@ public record JournalSettings(
         }
 
         public boolean isPaused() {
-            return channels.isEmpty();
+            return channels.isEmpty() && locks.isEmpty();
         }
 
         public boolean wants(Hold hold) {
-            return (hold.end() == null ? withStarts : withEnds) && matches(channels, hold.channel());
+            return (hold.end() == null ? withStarts : withEnds) && matches(channels, locks, hold.channel(), hold.lockName());
         }
 
         private Webhook union(Webhook other) {
             return new Webhook(
-                    name, concat(channels, other.channels), withStarts || other.withStarts, withEnds || other.withEnds);
+                    name, concat(channels, other.channels), withStarts || other.withStarts, withEnds || other.withEnds, concat(locks, other.locks));
         }
     }
 
@@ -79,12 +87,21 @@ public record JournalSettings(
                 Math.max(one.bytesMax, other.bytesMax),
                 List.copyOf(webhooks.values()),
                 one.isKeepDefault || other.isKeepDefault,
-                one.isBytesDefault || other.isBytesDefault);
+                one.isBytesDefault || other.isBytesDefault,
+                concat(one.locks, other.locks));
     }
 
     /** The same settings, with limits that count as chosen. */
     public JournalSettings withFixedLimits() {
-        return new JournalSettings(channels, keepMillis, bytesMax, webhooks);
+        return new JournalSettings(channels, keepMillis, bytesMax, webhooks, false, false, locks);
+    }
+
+    /** The same settings without the patterns for single locks. A webhook that has no other patterns is paused. */
+    JournalSettings withoutLockPatterns() {
+        List<Webhook> forChannels = webhooks.stream()
+                .map(each -> new Webhook(each.name, each.channels, each.withStarts, each.withEnds))
+                .toList();
+        return new JournalSettings(channels, keepMillis, bytesMax, forChannels, isKeepDefault, isBytesDefault, List.of());
     }
 
     /** The same limits, without anything to record. */
@@ -102,19 +119,30 @@ public record JournalSettings(
                 channels,
                 isKeepDefault ? Math.max(keepMillis, former.keepMillis) : keepMillis,
                 isBytesDefault ? Math.max(bytesMax, former.bytesMax) : bytesMax,
-                concat(webhooks, paused));
+                concat(webhooks, paused),
+ false, false, locks);
     }
 
     public boolean hasWebhook(String name) {
         return webhooks.stream().anyMatch(webhook -> webhook.name.equals(name));
     }
 
-    public boolean covers(ChannelKey channel) {
-        return matches(channels, channel);
+    public boolean covers(ChannelKey channel, String lockName) {
+        return matches(channels, locks, channel, lockName);
     }
 
-    private static boolean matches(List<Glob> patterns, ChannelKey channel) {
-        for (Glob pattern : patterns) {
+    /** Everything that is recorded. */
+    public List<LockPattern> patterns() {
+        return concat(channels.stream().map(LockPattern::allLocksOf).toList(), locks);
+    }
+
+    private static boolean matches(List<Glob> channels, List<LockPattern> locks, ChannelKey channel, String lockName) {
+        for (LockPattern pattern : locks) {
+            if (pattern.matches(channel.name(), lockName)) {
+                return true;
+            }
+        }
+        for (Glob pattern : channels) {
             if (pattern.matches(channel.name())) {
                 return true;
             }
@@ -122,8 +150,12 @@ public record JournalSettings(
         return false;
     }
 
-    private static List<Glob> sorted(Stream<Glob> patterns) {
-        return patterns.distinct().sorted(Comparator.comparing(Glob::pattern)).toList();
+    private static List<Glob> sorted(List<Glob> patterns) {
+        return patterns.stream().distinct().sorted(Comparator.comparing(Glob::pattern)).toList();
+    }
+
+    private static List<LockPattern> sortedLocks(List<LockPattern> patterns) {
+        return patterns.stream().distinct().sorted(Comparator.comparing(LockPattern::toString)).toList();
     }
 
     private static <T> List<T> concat(List<T> one, List<T> other) {

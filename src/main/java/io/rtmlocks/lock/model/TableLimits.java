@@ -91,7 +91,7 @@ public record TableLimits(
         }
         return journal == null || version >= FormatVersion.RETAINED_JOURNAL
                 ? this
-                : withJournal(journal.withFixedLimits());
+                : withJournal(journal.withFixedLimits().withoutLockPatterns());
     }
 
     /** Takes the stricter value of each limit: the one that refuses requests sooner, deduplicates retries for longer, or records more. */

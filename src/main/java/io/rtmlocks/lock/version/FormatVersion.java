@@ -128,6 +128,9 @@ public final class FormatVersion {
     /** From this version on, a journal keeps its entries and its webhooks' backlogs when their settings go missing. */
     public static final int RETAINED_JOURNAL = 22;
 
+    /** From this version on, the sessions of a user that share a lock have one hold. */
+    public static final int SHARED_HOLDS = 22;
+
     /** From this version on, the owners and waiters of a removed lock are told its {@code maxHolders}. */
     public static final int REMOVED_LIMITS = 22;
 

@@ -12,8 +12,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A command with all its effects. A reply to a call counts once, although each gateway with an attempt gets a copy. */
-public record AppliedCommand(Moment moment, Command command, List<Effect> effects) {
+/**
+ * A command with all its effects. A reply to a call counts once, although each gateway with an attempt gets a copy.
+ *
+ * @param version the format of the table
+ */
+public record AppliedCommand(Moment moment, Command command, List<Effect> effects, int version) {
 
     public AppliedCommand {
         List<Effect> all = effects;

@@ -5,23 +5,29 @@ import io.rtmlocks.lock.invariant.ObservedState.GrantKey;
 import io.rtmlocks.lock.invariant.ObservedState.LockKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A hold ends exactly when the events say that its user has lost the lock: not when the lock is kept or moves to another session of the
- * user, and then once, with the start of its first grant.
+ * user, or while another of the user's sessions shares it, and then once, with the start of its first grant.
  */
 final class HoldsFollowEvents implements Invariant {
 
     private final Map<GrantKey, Hold.Start> starts = new HashMap<>();
+    private final Map<GrantKey, Hold.@Nullable Start> endedStarts = new HashMap<>();
     private final List<End> expected = new ArrayList<>();
+
+    private final Set<GrantKey> leased = new HashSet<>();
 
     private record End(GrantKey grant, String userId, long utcMillis, LockEvent.@Nullable Cause cause) {}
 
@@ -32,6 +38,10 @@ final class HoldsFollowEvents implements Invariant {
 
     @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
+        if (effect instanceof Effect.Replied replied && replied.stampedReply().reply() instanceof Lease.View lease) {
+            ObservedState.grantsIn(lease).forEach(each ->
+                    leased.add(new GrantKey(new LockKey(each.channel(), each.lockName()), each.fencingToken())));
+        }
         if (!(effect instanceof Effect.LockEventPublished published)
                 || published.event().type() == LockEvent.Type.SET) {
             return;
@@ -40,7 +50,7 @@ final class HoldsFollowEvents implements Invariant {
         LockKey lock = new LockKey(event.channel(), event.lockName());
         ObservedState.Kept kept = observed.kept(lock);
         if (event.type() == LockEvent.Type.ACQUIRED) {
-            onAcquired(event, lock, observed);
+            onAcquired(event, lock, observed, applied.version());
         } else if (kept != null) {
             expect(event, new GrantKey(lock, kept.fencingToken()), kept.userId());
         } else if (event.expiresInMillis() == 0) {
@@ -52,10 +62,16 @@ final class HoldsFollowEvents implements Invariant {
     }
 
     private void expect(LockEvent event, GrantKey grant, String userId) {
-        expected.add(new End(grant, userId, event.utcMillis(), event.cause()));
+        Hold.Start start = starts.remove(grant);
+        boolean isLastOfHold = starts.entrySet().stream()
+                .noneMatch(other -> other.getKey().lock().equals(grant.lock()) && other.getValue().equals(start));
+        if (isLastOfHold) {
+            expected.add(new End(grant, userId, event.utcMillis(), event.cause()));
+            endedStarts.put(grant, start);
+        }
     }
 
-    private void onAcquired(LockEvent event, LockKey lock, ObservedState observed) {
+    private void onAcquired(LockEvent event, LockKey lock, ObservedState observed, int version) {
         ObservedState.Kept kept = observed.kept(lock);
         End moved = expected.stream()
                 .filter(end -> end.grant.lock().equals(lock) && observed.isGrantOfMover(lock))
@@ -63,10 +79,21 @@ final class HoldsFollowEvents implements Invariant {
                 .orElse(null);
         expected.remove(moved);
         GrantKey former = kept != null ? new GrantKey(lock, kept.fencingToken()) : moved == null ? null : moved.grant;
-        Hold.Start start =
-                former == null ? new Hold.Start(event.fencingToken(), event.utcMillis()) : starts.remove(former);
+        GrantKey grant = new GrantKey(lock, event.fencingToken());
+        GrantKey shared = observed.owners(lock)
+                .filter(owner -> owner.userId.equals(event.publisher()) && version >= FormatVersion.SHARED_HOLDS)
+                .map(owner -> new GrantKey(lock, owner.fencingToken))
+                .filter(other -> !leased.contains(other) && !leased.contains(grant))
+                .findFirst()
+                .orElse(null);
+        Hold.Start start = new Hold.Start(event.fencingToken(), event.utcMillis());
+        if (former != null) {
+            start = kept != null ? starts.remove(former) : endedStarts.remove(former);
+        } else if (shared != null) {
+            start = starts.get(shared);
+        }
         if (start != null) {
-            starts.put(new GrantKey(lock, event.fencingToken()), start);
+            starts.put(grant, start);
         }
     }
 
@@ -84,7 +111,7 @@ final class HoldsFollowEvents implements Invariant {
     /** The start is not known of a hold that began before the table had the version. */
     private End endOf(Hold hold) {
         GrantKey grant = new GrantKey(new LockKey(hold.channel(), hold.lockName()), hold.fencingToken());
-        Hold.Start start = starts.remove(grant);
+        Hold.Start start = endedStarts.remove(grant);
         if (start != null && !start.equals(hold.start())) {
             fail("%s began with %s", hold, start);
         }
