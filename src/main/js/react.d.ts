@@ -2,7 +2,7 @@
 import type RTM from "./rtm-locks.js";
 import type {
   ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState,
-  Profile, RtmError, RTMOptions,
+  Profile, QueueState, RtmError, RTMOptions,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -87,9 +87,21 @@ export function useOwner(rtm: RTM | null | undefined, lock: Loose<OwnerOptions> 
  */
 export function useOwners(rtm: RTM | null | undefined, channel: Name | Loose<ChannelRef> | null | undefined): Record<string, string>;
 
+/** The result of `useQueue`. */
+export interface QueueView extends Omit<QueueState, "status"> {
+  /** As in `QueueState`, or `idle` without a client or a lock. */
+  status: QueueState["status"] | "idle";
+}
+
+/**
+ * Returns everybody who owns a lock or waits for it, as `rtm.lock.queue` does.
+ * @example const { owners, waiters } = useQueue(rtm, { channel: "class", lockName: "stage" });
+ */
+export function useQueue(rtm: RTM | null | undefined, lock: Loose<LockRef> | null | undefined): QueueView;
+
 /**
  * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
- * lock in shared mode, so do not use that lock for anything else.
+ * lock in shared mode, so do not use that lock for anything else. `useOwner` or `useQueue` for the same lock has their names.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
 export function useViewers(rtm: RTM | null | undefined, lock: Loose<LockRef> | null | undefined): string[];

@@ -265,17 +265,19 @@ export interface LockDetail {
   endsInMs?: number;
   /** The maximum number of owners that can share the lock, if there is a limit. */
   maxHolders?: number;
+  /** Present if only an admission grants the lock. */
+  moderated?: true;
   /** Present if the lock is held in shared mode. `owner` is then the owner that has held it longest. */
   mode?: "shared";
   /** The number of owners that share the lock. */
   holderCount?: number;
-  /** The first 100 owners that share the lock, plus this client if it is an owner. */
+  /** The first 100 owners that share the lock, plus this client if it is an owner. With `whole`, all of them. */
   holders?: LockHolder[];
   /** The owner's note. This is user-supplied text, so never render it as HTML. */
   note?: string;
   /** The number of waiters. */
   waiters: number;
-  /** The first 100 waiters. Present if you passed `withQueue`. */
+  /** The first 100 waiters. Present if you passed `withQueue`. With `whole`, all of them. */
   queue?: QueueEntry[];
 }
 
@@ -309,7 +311,7 @@ export interface LockHolder {
   note?: string;
   /** The user ID. */
   userId: string;
-  /** The display name and avatar, for the first 20 owners. */
+  /** The display name and avatar, for the first 20 owners, or for all with `whole`. */
   profile?: Profile;
   /** When this owner acquired the lock, in milliseconds since the Unix epoch. */
   since: number;
@@ -326,7 +328,7 @@ export type LockMode = "exclusive" | "shared";
 export interface QueueEntry {
   /** The user ID. */
   userId: string;
-  /** The display name and avatar, for the first 20 waiters. */
+  /** The display name and avatar, for the first 20 waiters, or for all with `whole`. */
   profile?: Profile;
   /** When this waiter joined the queue, in milliseconds since the Unix epoch. */
   since: number;
@@ -362,6 +364,8 @@ export interface SetLockOptions {
   maxHolders?: number;
   /** If true, a new lock is temporary, and an existing one does not become permanent. Defaults to `false`. */
   temporary?: boolean;
+  /** If true, only `admitWaiter` grants the lock. An existing lock cannot be changed in this respect. */
+  moderated?: boolean;
   // end of generated part
   /**
    * With false, the maximum hold time is a deadline: an owner cannot restart it, and `keepLock` and handles do not take the lock again when
@@ -372,6 +376,26 @@ export interface SetLockOptions {
    * and extending the deadline does not change it.
    */
   renewable?: boolean;
+}
+
+/** Options for listing locks. */
+export interface GetLockOptions {
+  /** Whether to list the waiters. */
+  withQueue?: boolean;
+  /** Lists only the lock with this name. */
+  only?: Name;
+  /** With `only`, lists all waiters and owners of that lock, each with its profile. */
+  whole?: boolean;
+}
+
+/** Whose waits `dropWaiter` ends. Pass either `userId` or `all`. */
+export interface DropOptions {
+  /** The user, with all sessions. */
+  userId?: Name;
+  /** Ends every wait. */
+  all?: boolean;
+  /** A text of at most 200 characters that the waiter's app can display. */
+  reason?: string;
 }
 
 /** Options for acquiring a lock. */
@@ -651,6 +675,8 @@ export interface LockLostEvent extends SessionLockEvent, Revocation {
   cause: LockLostCause;
   /** With the cause `REMOVED`, the limit that the lock had. */
   maxHolders?: number;
+  /** Present if the lock is moderated. */
+  moderated?: true;
 }
 
 /**
@@ -929,6 +955,8 @@ export type LockLostCause =
   | "REVOKED"
   /** The lock was removed with `removeLock`, or another client used `steal`. */
   | "REMOVED"
+  /** The whole channel was removed with `removeChannel`. */
+  | "CHANNEL_REMOVED"
   /** A later request by this client used `steal`. */
   | "STOLEN"
   /** The client was offline for longer than the lock's ttl. */
@@ -972,9 +1000,10 @@ export type LockLostCause =
 export class LockLostError extends RtmError {
   /**
    * Why the lock was lost. With the cause `REVOKED`, `revokedBy` says who took the lock, and `reason` says why, if a reason was given.
-   * After a hand-over, `to` is the user who received the lock.
+   * After a hand-over, `to` is the user who received the lock. `moderated` is present if the service has ended the grant of a moderated
+   * lock.
    */
-  detail: { cause: LockLostCause; revokedBy?: string; reason?: string; to?: string };
+  detail: { cause: LockLostCause; revokedBy?: string; reason?: string; to?: string; moderated?: true };
   /** The return value of your function, if it ran to completion. */
   result?: unknown;
 }
@@ -987,7 +1016,7 @@ export class LockLostError extends RtmError {
  * unless a commit is pending, and is repeated if an earlier acquire is retried. `removeLock`, `revokeLock` and `commitLock` are sent once
  * the earlier calls have been answered or queued, or at a logout or when the page is left. Releases and guarded writes do not overtake
  * them, and no storage call overtakes a commit that is waiting. The three are refused with -10014 if you pass `fencingToken`, `owner` or a
- * commit's `lockName` as `undefined` or null.
+ * commit's `lockName` as `undefined` or null. `admitWaiter`, `moveWaiter` and `dropWaiter` take their turn as `revokeLock` does.
  *
  * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
  * arguments, they resolve to the same reply with that form's field names, such as `channelName`.
@@ -1090,13 +1119,34 @@ export interface LockApi {
   revokeLockLock: LockApi["revokeLock"];
 
   /**
+   * Grants a moderated lock to one online session of a waiting user. Admitting an owner changes nothing. Rejects with -14007 and the cause
+   * `BUSY` if no seat is free, or `NOT_WAITING`. Like `moveWaiter` and `dropWaiter`, it needs the right `revoke`.
+   * @example await rtm.lock.admitWaiter({ channel: "class", lockName: "stage", userId: "bob" });
+   */
+  admitWaiter(waiter: Loose<LockRef & { userId: Name }>): Promise<LockReply & { owner: string; fencingToken: number }>;
+
+  /**
+   * Moves a user in the queue of a moderated lock, but never ahead of a take-over. `position` starts at 1, and counts the `waiters` of
+   * `queue`. A position past the end means last. Resolves to the position that the user then has.
+   * @example await rtm.lock.moveWaiter({ channel: "class", lockName: "stage", userId: "bob", position: 1 });
+   */
+  moveWaiter(waiter: Loose<LockRef & { userId: Name; position: number }>): Promise<LockReply & { position: number }>;
+
+  /**
+   * Ends the waits of one user, or all waits, for any lock. They fail with -14007 and the cause `DROPPED`, with `droppedBy` and `reason` in
+   * `detail`. Handles and `keepLock` do not ask again by themselves.
+   * @example await rtm.lock.dropWaiter({ channel: "class", lockName: "stage", all: true, reason: "no more questions" });
+   */
+  dropWaiter(waiter: Loose<LockRef & DropOptions>): Promise<LockReply & { dropped: number }>;
+
+  /**
    * Lists all locks in a channel.
    * @example const { totalLocks, locks } = await rtm.lock.getLock({ channel: "shop", withQueue: true });
    * @example const { totalLocks, lockDetails } = await rtm.lock.getLock("shop", "MESSAGE");
    */
-  getLock(channel: Loose<ChannelRef & { withQueue?: boolean }>): Promise<LockListReply>;
+  getLock(channel: Loose<ChannelRef & GetLockOptions>): Promise<LockListReply>;
   /** Lists all locks in a channel. This overload takes positional arguments. */
-  getLock(channelName: Name, channelType: ChannelType, options?: Loose<{ withQueue?: boolean }>): Promise<LockListAnswer>;
+  getLock(channelName: Name, channelType: ChannelType, options?: Loose<GetLockOptions>): Promise<LockListAnswer>;
   /**
    * An alias for `getLock`.
    * @example const { lockDetails } = await rtm.lock.getLocks("shop", "MESSAGE");
@@ -1112,7 +1162,8 @@ export interface LockApi {
    * Removes a lock, even if it is held. With `onlyIfFree`, the lock is removed only if nobody holds it. With `fencingToken`, the call
    * rejects with -14006 unless that is the token of a current grant, or of a free lock's latest grant. Waiters are refused with -14008.
    *
-   * Handles, `keepLock` and a waiting `withLock` with `create` then create the lock again, unless that would lift its `maxHolders`.
+   * Handles, `keepLock` and a waiting `withLock` with `create` then create the lock again, unless it was moderated or that would lift its
+   * `maxHolders`.
    * @example await rtm.lock.removeLock({ channel: "shop", lockName: "cart" });
    * @example await rtm.lock.removeLock("shop", "MESSAGE", "cart");
    */
@@ -1191,6 +1242,13 @@ export interface LockApi {
   owner(lock: Loose<LockRef & { withQueue?: boolean }>): OwnerStore;
 
   /**
+   * Creates a store like `owner` that lists everybody who owns a lock or waits for it, with their profiles. With more than 20 of either, it
+   * reads the whole list after each change, so use it only on pages that show that list.
+   * @example const end = rtm.lock.queue({ channel: "class", lockName: "stage" }).subscribe(({ waiters }) => render(waiters));
+   */
+  queue(lock: Loose<LockRef>): QueueStore;
+
+  /**
    * Holds a lock for as long as the page is open. It logs in, waits for the lock, and joins the queue again whenever the lock is lost. A
    * lock that does not exist is created, unless `create` is false.
    *
@@ -1201,7 +1259,7 @@ export interface LockApi {
    * `keepLock` stops when you call the returned function or `logout`, or when a script such as Turbo replaces the page with another. It
    * also stops if the service refuses the request permanently, for example because of an invalid name or a missing right. `onChange` then
    * receives that error as the reason, with a human-readable `message`. Nor does it take the lock again after a deadline, or after the
-   * maximum hold time of a lock with `keepSeconds`.
+   * maximum hold time of a lock with `keepSeconds`, or after `removeChannel`, `dropWaiter` or the revocation of a moderated lock.
    * @example
    * const end = rtm.lock.keepLock({ channel: "shop", lockName: "cart" }, (grant, reason) => {
    *   if (grant) save(grant.fencingToken);
@@ -1355,7 +1413,10 @@ export interface HandleOptions<Value = any>
   saveAfterMs?: number;
   /** Called once for each of the `drafts`, even after the handle has been released or switched off. */
   onDraft?: (draft: Draft<Value>) => void;
-  /** Do not ask for the lock until `acquire`, `edit` or `touch` is called. */
+  /**
+   * Do not ask for the lock until `acquire`, `edit` or `touch` is called. After a reload, the handle takes up the tab's seat or place at a
+   * moderated lock by itself, once the client has logged in.
+   */
   manual?: boolean;
   /**
    * The stored value, if the app already knows it. The handle shows this value at first. If the user edits before the lock is granted,
@@ -1546,7 +1607,7 @@ export interface OwnerState {
   note?: string;
   /** The owner's display name and avatar. */
   profile?: Profile;
-  /** The display names and avatars of the first 20 `users`, in the same order. */
+  /** The display names and avatars of the `users`, in the same order. Those beyond the first 20 follow a moment later. */
   profiles?: (Profile | undefined)[];
   /** Whether this tab holds the lock; false as soon as its grant is lost. Use it for display only: a write needs the grant. */
   mine: boolean;
@@ -1564,6 +1625,42 @@ export interface OwnerStore {
   readonly state: OwnerState;
   /** Calls the listener immediately and after each change, until you call the returned function. */
   subscribe(listener: (state: OwnerState) => void): () => void;
+}
+
+/** A user who owns a lock or waits for it, in one tab or several. */
+export interface QueueUser {
+  /** The user ID. */
+  userId: string;
+  /** The display name and avatar. */
+  profile?: Profile;
+  /** Whether any of these tabs is online. */
+  online: boolean;
+  /** When the user got the lock or joined the queue, in milliseconds since the Unix epoch. */
+  since: number;
+  /** What a waiter has sent with `askForLock`. This is user-supplied text, so never render it as HTML. */
+  message?: string;
+}
+
+/** Everybody who owns a lock or waits for it. It is a new object after each change, and only then. */
+export interface QueueState {
+  /** Whether the lists are known. Unless the status is `ready`, they are empty. */
+  status: "loading" | "ready" | "error";
+  /** Why the lock cannot be watched. If it is `retryable`, the store goes on trying. */
+  error?: RtmError;
+  /** True while the service cannot be reached. The lists say what was last known. */
+  stale: boolean;
+  /** The users who hold the lock, in the order in which they got it. */
+  owners: QueueUser[];
+  /** The users who wait and do not hold the lock, in order. The index plus 1 is the `position` of `moveWaiter`. */
+  waiters: QueueUser[];
+}
+
+/** The queue of one lock, as a Svelte store. */
+export interface QueueStore {
+  /** The current state. */
+  readonly state: QueueState;
+  /** Calls the listener immediately and after each change, until you call the returned function. */
+  subscribe(listener: (state: QueueState) => void): () => void;
 }
 
 /** Options for `keepLock`, which always waits for the lock. Unlike in `acquireLock`, `create` defaults to true. */
@@ -1795,6 +1892,17 @@ export default class RTM {
    * @example await rtm.unsubscribe("shop");
    */
   unsubscribe(channelName: Name, options?: Loose<{ channelType?: ChannelType }>): Promise<Reply>;
+
+  /**
+   * Removes a channel with its locks and storage. It needs the rights `remove` and `storage.write` for the whole channel, and takes its
+   * turn among this client's calls for the channel. Grants and waits end with the cause `CHANNEL_REMOVED`. Handles, `keepLock`, `withLock`
+   * and `locks()` stop instead of creating their lock again, and unsaved edits become drafts. A later request begins an empty channel, and
+   * so does a client that was offline for so long that its grant or wait had already expired.
+   * @example const { removedLocks, removedKeys } = await rtm.removeChannel("class");
+   */
+  removeChannel(
+    channelName: Name, options?: Loose<{ channelType?: ChannelType }>,
+  ): Promise<Reply & InChannel & { removedLocks: number; removedKeys: number }>;
 
   /**
    * Sends a request that the node answers immediately. Use it to measure the round-trip time.

@@ -15,7 +15,7 @@ import { createOwners } from "./api/owners.js";
 import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./api/positional.js";
 import { createPlaceholders } from "./api/web-lock-placeholders.js";
 import { createWebLocks } from "./api/web-locks.js";
-import { readClient, readDuration, readLogin, readPageClaim, readRequest } from "./base/arguments.js";
+import { readChannelRemoval, readClient, readDuration, readLogin, readPageClaim, readRequest } from "./base/arguments.js";
 import { now } from "./base/clock.js";
 import { LockLostError, RtmError, refusal, waitsForItself } from "./base/errors.js";
 import { createEvents } from "./base/events.js";
@@ -63,6 +63,7 @@ export default class RTM {
       renewToken,
       subscribe: withSubscribeAlias(inChannel("subscribe")),
       unsubscribe: inChannel("unsubscribe"),
+      removeChannel: async (channel = "", fields = {}) => session.claims.removeChannel(readChannelRemoval(channel, fields)),
       ping: async () => session.start("ping", {}).promise,
       locks: (channel = "", channelOptions = {}) => locksOf({ channel, ...channelOptions }),
       addEventListener: events.add,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import type { Ref } from "vue";
-import type { KeptLockRef, LockState, OwnerOptions, OwnerView } from "./react.js";
+import type { KeptLockRef, LockState, OwnerOptions, OwnerView, QueueView } from "./react.js";
 import type RTM from "./rtm-locks.js";
 import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMOptions } from "./rtm-locks.js";
 
-export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
+export type { KeptLockRef, LockState, OwnerOptions, OwnerView, QueueView };
 
 /** The result of `useLock`. */
 export interface VueLockState<Value = any> extends LockState<Value> {
@@ -59,8 +59,14 @@ export function useOwner(rtm: ClientSource, lock: OptionsSource<Loose<OwnerOptio
 export function useOwners(rtm: ClientSource, channel: OptionsSource<Name | Loose<ChannelRef>>): Readonly<Ref<Record<string, string>>>;
 
 /**
+ * Returns everybody who owns a lock or waits for it, as `rtm.lock.queue` does.
+ * @example const queue = useQueue(rtm, { channel: "class", lockName: "stage" });
+ */
+export function useQueue(rtm: ClientSource, lock: OptionsSource<Loose<LockRef>>): Readonly<Ref<QueueView>>;
+
+/**
  * Returns the users who have mounted a component with the same lock, including this user, up to a maximum of 100. Each of them holds the
- * lock in shared mode, so do not use that lock for anything else.
+ * lock in shared mode, so do not use that lock for anything else. `useOwner` or `useQueue` for the same lock has their names.
  * @example const viewers = useViewers(rtm, { channel: "documents", lockName: "readers of 7" });
  */
 export function useViewers(rtm: ClientSource, lock: OptionsSource<Loose<LockRef>>): Readonly<Ref<string[]>>;

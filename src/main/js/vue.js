@@ -6,7 +6,7 @@ import {
 } from "vue";
 import { isOptions } from "./base/values.js";
 import { CLIENT } from "./hooks/client-store.js";
-import { ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
+import { ONLINE, OWNER, OWNERS, QUEUE, VIEWERS } from "./hooks/lock-stores.js";
 import { LOCK_WITH_MODEL } from "./hooks/vue-model.js";
 
 /**
@@ -108,6 +108,9 @@ export const useOwner = (rtm, lock) => useStore(OWNER, rtm, lock);
 
 /** @type {typeof Api.useOwners} */
 export const useOwners = (rtm, channel) => useStore(OWNERS, rtm, channel);
+
+/** @type {typeof Api.useQueue} */
+export const useQueue = (rtm, lock) => useStore(QUEUE, rtm, lock);
 
 /** @type {typeof Api.useViewers} */
 export const useViewers = (rtm, lock) => useStore(VIEWERS, rtm, lock);

@@ -251,6 +251,7 @@ export function createLockApi(session) {
 
   const lock = {
     ...requestsFor(["setLock", "revokeLock", "getLock", "removeLock"]),
+    ...requestsFor(["admitWaiter", "moveWaiter", "dropWaiter"]),
     acquireLock,
     cancelAcquire,
     releaseLock: (/** @type {Ref} */ given) => claims.release(readReleases(given)),

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Implements `owner`, which watches one lock, and `watchOwners`, which watches a channel. Both log the client in, even after a logout. */
+/**
+ * Implements `owner` and `queue`, which watch one lock, and `watchOwners`, which watches a channel. They log the client in, even after a
+ * logout.
+ */
 import { readWatch } from "../base/arguments.js";
 import { createStore, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
-import { FREE } from "../channels/channel-view.js";
-/** @import { LockApi, OwnerState, RtmError } from "../rtm-locks.js" */
+import { FREE, PROFILES_MAX } from "../channels/channel-view.js";
+import { createWholeLists } from "../channels/whole-lists.js";
+/** @import { LockView } from "../channels/channel-view.js" */
+/** @import { Reader } from "../channels/whole-lists.js" */
+/** @import { LockApi, LockDetail, OwnerState, QueueState, QueueUser, RtmError } from "../rtm-locks.js" */
 
-/** @typedef {Map<string, import("../channels/channel-view.js").LockView>} Locks */
+/** @typedef {Map<string, LockView>} Locks */
 
 /**
  * Builds the arguments of a `watchOwners` listener, which may keep or change them.
@@ -30,73 +36,152 @@ function copyOwners(locks) {
 }
 
 /**
- * Wraps `read`, so that its results share no array or object with those of other readers. A copy lasts until its original changes, because
+ * Wraps `read`, so that its results share no array or object with those of other readers. A copy lasts until its content changes, because
  * stores compare by identity.
- * @param {() => OwnerState} read
- * @returns {() => OwnerState}
+ * @template {object} State
+ * @param {() => State} read
+ * @returns {() => State}
  */
 function withOwnCopies(read) {
-  /** @type {WeakMap<object, unknown>} */
-  const copies = new WeakMap();
-  /** @template {object | undefined} T @param {T} original */
-  const copyOf = (original) => {
-    if (original && !copies.has(original)) copies.set(original, deepCopy(original));
-    return /** @type {T} */ (original && copies.get(original));
+  /** @type {Map<string, { original: unknown, text: string, copy: unknown }>} */
+  const copies = new Map();
+  /** @param {[string, unknown]} property */
+  const copied = ([name, original]) => {
+    if (typeof original !== "object" || name === "error") return [name, original];
+    const known = copies.get(name);
+    const text = known?.original === original ? known.text : JSON.stringify(original);
+    const copy = known?.text === text ? known.copy : deepCopy(original);
+    copies.set(name, { original, text, copy });
+    return [name, copy];
   };
-  return () => {
-    const state = read();
-    return { ...state, users: copyOf(state.users), profile: copyOf(state.profile), profiles: copyOf(state.profiles) };
-  };
+  return () => Object.fromEntries(Object.entries(read()).map(copied));
 }
 
-/** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
-export function createOwners({ subscriptions, ownTokens, grants }, userId) {
+/** @param {LockDetail | undefined} whole */
+const holdersByToken = (whole) => new Map(whole?.holders?.map((holder) => [holder.fencingToken, holder]));
+
+/** @type {Reader["needsWhole"]} */
+function lacksProfiles({ holders }, whole) {
+  const known = holdersByToken(whole);
+  return holders.slice(PROFILES_MAX).some(({ fencingToken }) => !known.has(fencingToken));
+}
+
+/** @param {LockView} view @param {LockDetail | undefined} whole */
+function profilesOf({ holders, profiles }, whole) {
+  if (!whole?.holders) return profiles;
+  const known = holdersByToken(whole);
+  return holders.map(({ profile, fencingToken }) => profile ?? known.get(fencingToken)?.profile);
+}
+
+/**
+ * Makes one entry for each user, in the place of the user's first session. A user is online if any of these sessions is.
+ * @param {QueueUser[]} sessions @returns {Map<string, QueueUser>}
+ */
+function usersOf(sessions) {
+  const users = new Map();
+  for (const { userId, profile, online, since, message } of sessions) {
+    const user = users.get(userId) ?? { userId, profile, online, since };
+    user.online ||= online;
+    if (message) user.message ??= message;
+    users.set(userId, user);
+  }
+  return users;
+}
+
+/** @param {LockView} view @param {LockDetail | undefined} whole @returns {Pick<QueueState, "owners" | "waiters"> | undefined} if known */
+function listsOf(view, whole) {
+  const { queue } = view.version ? (whole ?? {}) : view;
+  if (!queue) return undefined;
+  const owners = usersOf((view.hasMoreHolders && whole?.holders) || view.holders);
+  return { owners: [...owners.values()], waiters: [...usersOf(queue).values()].filter(({ userId }) => !owners.has(userId)) };
+}
+
+/**
+ * @param {import("../session/session.js").Session} session @param {string} userId
+ * @returns {Pick<LockApi, "owner" | "queue" | "watchOwners">}
+ */
+export function createOwners(session, userId) {
+  const { subscriptions, ownTokens, grants } = session;
+  const wholeLists = createWholeLists(session);
+
   /**
    * Returns the channel's current state. A bad argument appears in `error`, as if the service had refused the subscription.
    * @param {ReturnType<typeof readWatch>} ref
    */
-  const look = (ref) => (ref instanceof Error ? { locks: undefined, error: ref, isStale: false } : subscriptions.look(ref));
+  const look = (ref) =>
+    ref instanceof Error ? { locks: undefined, error: ref, isStale: false, knowsQueues: false } : subscriptions.look(ref);
 
-  /** @param {ReturnType<typeof readWatch>} ref @param {import("../channels/subscriptions.js").Watcher} watcher */
-  const watch = (ref, watcher) => (ref instanceof Error ? ignore : subscriptions.watch(ref, watcher));
+  /** @param {ReturnType<typeof readWatch>} lock */
+  const lookAtLock = (lock) => {
+    const { locks, error, isStale, knowsQueues } = look(lock);
+    const failure = !locks || !error?.retryable ? error : undefined;
+    const isKnown = !failure && !(lock instanceof Error);
+    const { whole, error: readError } = isKnown ? wholeLists.of(lock) : {};
+    const view = (isKnown && locks?.get(lock.lockName)) || FREE;
+    return { isReady: !!locks, failure, stale: !!locks && !!isStale, view, knowsQueues, whole, readError };
+  };
+
+  /**
+   * @template {object} State
+   * @param {ReturnType<typeof readWatch>} lock @param {Omit<Reader, "onChange">} needs @param {() => State} read
+   */
+  const storeOf = (lock, needs, read) => {
+    const store = createStore(withOwnCopies(read));
+    return {
+      get state() {
+        grants.check();
+        return store.get();
+      },
+      /** @param {(state: State) => void} listener */
+      subscribe(listener) {
+        const own = createStore(withOwnCopies(read));
+        const ends = [own.subscribe(listener)];
+        if (!(lock instanceof Error)) ends.push(wholeLists.watch(lock, { ...needs, lockName: lock.lockName, onChange: own.notify }));
+        return () => ends.forEach((end) => end());
+      },
+    };
+  };
 
   return {
     owner(given) {
       const withQueue = !!given.withQueue;
       const lock = readWatch(given, true);
-      const lockName = lock instanceof Error ? "" : lock.lockName;
       /** @returns {OwnerState} */
       const read = () => {
-        const { locks, error, isStale } = look(lock);
-        const isFailed = !!error && (!locks || !error.retryable);
-        const { holders, users, note, profile, profiles, ownerOnline, waiters } = (!isFailed && locks?.get(lockName)) || FREE;
+        const { isReady, failure, stale, view, whole } = lookAtLock(lock);
+        const { holders, users, note, profile, ownerOnline, waiters } = view;
         return {
-          status: isFailed ? "error" : locks ? "ready" : "loading",
-          error: isFailed ? error : undefined,
-          stale: !!locks && !!isStale,
+          status: failure ? "error" : isReady ? "ready" : "loading",
+          error: failure,
+          stale,
           owner: users[0] ?? "",
-          users: users.length ? users : FREE.users,
+          users,
           note,
           profile,
-          profiles,
+          profiles: profilesOf(view, whole),
           mine: !(lock instanceof Error) && holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
           otherTab: holders.some((holder) => holder.userId === userId && !holder.isOwn),
           ownerOnline: !withQueue || ownerOnline,
           waiters: withQueue ? waiters : 0,
         };
       };
-      const store = createStore(withOwnCopies(read));
-      return {
-        get state() {
-          grants.check();
-          return store.get();
-        },
-        subscribe(listener) {
-          const own = createStore(withOwnCopies(read));
-          const ends = [own.subscribe(listener), watch(lock, { lockName, withQueue, onChange: own.notify })];
-          return () => ends.forEach((end) => end());
-        },
+      return storeOf(lock, { withQueue, needsWhole: lacksProfiles }, read);
+    },
+
+    queue(given) {
+      const lock = readWatch(given, true);
+      /** The latest complete lists, which are shown until the next ones are complete. @type {ReturnType<typeof listsOf>} */
+      let lists;
+      /** @returns {QueueState} */
+      const read = () => {
+        const { isReady, failure, stale, view, knowsQueues, whole, readError } = lookAtLock(lock);
+        if (!isReady) lists = undefined;
+        else if (knowsQueues) lists = listsOf(view, whole) ?? lists;
+        const error = failure ?? (lists && readError?.retryable ? undefined : readError);
+        const status = error ? "error" : lists ? "ready" : "loading";
+        return { status, error, stale: stale || (!!readError && !error), owners: [], waiters: [], ...(!error && lists) };
       };
+      return storeOf(lock, { withQueue: true, needsWhole: () => true }, read);
     },
 
     watchOwners(channel, show, onError) {
@@ -130,7 +215,7 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
         if (error && !error.retryable && error !== reported) tellError((reported = error));
         if (locks && catchUp(locks, lockName)) tell(...copyOwners(locks));
       };
-      const end = watch(ref, { onChange: (lockName) => onChange(lockName) });
+      const end = ref instanceof Error ? ignore : subscriptions.watch(ref, { onChange: (lockName) => onChange(lockName) });
       // If the channel already has watchers, no new snapshot comes, so show the current state.
       queueMicrotask(() => onChange());
       return () => {

@@ -16,6 +16,7 @@ import {
   NO_SUCH_LOCK,
   codeOf,
   domError,
+  forbidsRetry,
   requireFunction,
 } from "../base/errors.js";
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
@@ -126,7 +127,8 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
       try {
         return await runTask(options, runStolen, { policy: STEAL });
       } catch (error) {
-        if (hasBegun || ![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
+        const wasOvertaken = [BUSY, NO_SUCH_LOCK].includes(codeOf(error));
+        if (hasBegun || !wasOvertaken || forbidsRetry(Object(error).detail)) throw error;
         await removal.promise.catch(ignore);
       }
     }

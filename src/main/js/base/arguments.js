@@ -136,6 +136,12 @@ export const readStray = (op, stray, options) => asCall(op, () => reviewStray(op
 /** Validates the options of a call that maps directly to one request. @param {string} op @param {Json} given @returns {Json} */
 export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op, given)));
 
+/** @param {unknown} channel @param {Json} options @returns {Json} */
+export function readChannelRemoval(channel, options) {
+  if (!isObject(options)) readStray("removeChannel", options, {});
+  return readRequest("removeChannel", { ...options, channel });
+}
+
 /** Validates the options of a storage write or removal. @param {string} op @param {Json} given @returns {Json} */
 export const readWrite = (op, given) => asCall(op, () => {
   const fields = copyOf(op, { ...given });
@@ -154,6 +160,7 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   for (const [name, callback] of Object.entries({ onWaiting, onWanted }))
     if (callback && typeof callback !== "function") throw mismatch(`'${name}' must be a function`, callback);
   const fields = { ...defaults, ...copyOf("acquireLock", rest) };
+  if (fields.moderated) throw malformed("'moderated' is an option of setLock: an acquire cannot create a moderated lock");
   // A timeout that is too long for a timer means no timeout. `NaN` and `-Infinity` are kept, so that they are refused.
   if (Number(fields.timeoutMs) > TIMER_MS_MAX) delete fields.timeoutMs;
   if (fields.retry && (Number.isNaN(rest.timeoutMs) || rest.timeoutMs === -Infinity)) fields.timeoutMs = rest.timeoutMs;

@@ -23,6 +23,13 @@ export const OUTCOME_UNKNOWN = [-14002, -12018];
 export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
 
 /**
+ * Whether a grant or a wait has ended in such a way that only the app may ask for the lock again.
+ * @param {{ cause?: string, moderated?: unknown }} [ending] a `LOCK_LOST` event, or the detail of an error
+ */
+export const forbidsRetry = ({ cause, moderated } = {}) =>
+  cause === "CHANNEL_REMOVED" || cause === "DROPPED" || (!!moderated && (cause === "REVOKED" || cause === "REMOVED"));
+
+/**
  * The fields of a failed reply, or of an error that the SDK creates itself.
  * @typedef {Partial<Api.RtmError> & { errorCode: number }} ErrorFields
  */
@@ -49,11 +56,16 @@ export class RtmError extends Error {
 export class LockLostError extends RtmError {
   /** @param {Api.LockLostError["detail"]} detail @param {Partial<Api.LockLostError>} [more] */
   constructor(detail, more) {
-    super({ errorCode: FAILED, operation: "acquireLock", reason: `the lock was lost: ${detail.cause}`, retryable: true, ...more });
+    const retryable = !forbidsRetry(detail);
+    super({ errorCode: FAILED, operation: "acquireLock", reason: `the lock was lost: ${detail.cause}`, retryable, ...more });
     this.detail = detail;
     this.result = more?.result;
   }
 }
+
+/** Why a grant has ended. @param {Api.LockLostError["detail"]} event `LOCK_LOST` @returns {Api.LockLostError["detail"]} */
+export const endingOf = ({ cause, revokedBy, reason, moderated }) =>
+  ({ cause, ...(revokedBy && { revokedBy, reason }), ...(moderated && { moderated }) });
 
 /**
  * Creates the error for a call that the SDK refuses without asking the service.
@@ -66,6 +78,8 @@ export const refusal = (operation, errorCode, reason, cause) =>
   new RtmError({ errorCode, operation, reason, detail: cause ? { cause } : undefined });
 
 export const inUse = () => refusal("acquireLock", BUSY, "the lock is in use by another call", "TIMEOUT");
+
+export const channelRemoved = () => refusal("acquireLock", BUSY, "the channel was removed", "CHANNEL_REMOVED");
 
 /** @param {{ lockName?: string, lockNames?: string[] }} lock */
 export const waitsForItself = ({ lockName, lockNames }) => {

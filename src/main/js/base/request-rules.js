@@ -262,6 +262,8 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("maxHolders", integer(0, 1000000)),
     optional("renewable", flag),
     optional("temporary", flag, false),
+    optional("moderated", flag),
+    when([set("moderated", false), set("temporary", false)], refuse("'moderated' and 'temporary' cannot be used together")),
   ],
   acquireLock: [
     optional("channelType", channelType, "MESSAGE"),
@@ -324,6 +326,8 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("channel", name(-10008)),
     optional("withQueue", flag, false),
     optional("only", name(-14005)),
+    optional("whole", flag, false),
+    when([set("whole", false), unset("only")], refuse("'whole' requires 'only'")),
   ],
   removeLock: [
     optional("channelType", channelType, "MESSAGE"),
@@ -410,6 +414,32 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("storage", items(true, [required("key", identifier()), required("value", text()), optional("revision", revision, -1)])),
     optional("majorRevision", revision, -1),
     optional("then", word("release", "remove"), "release"),
+  ],
+  removeChannel: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+  ],
+  admitWaiter: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    required("userId", name(-10014)),
+  ],
+  moveWaiter: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    required("userId", name(-10014)),
+    required("position", integer(1, 1000000)),
+  ],
+  dropWaiter: [
+    optional("channelType", channelType, "MESSAGE"),
+    required("channel", name(-10008)),
+    required("lockName", name(-14005)),
+    optional("all", flag, false),
+    when([set("userId"), set("all", false)], refuse("'userId' and 'all' cannot be used together")),
+    when([unset("all", false)], required("userId", name(-10014))),
+    optional("reason", text(200)),
   ],
   // end of generated part
 });

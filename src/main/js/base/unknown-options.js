@@ -30,6 +30,7 @@ const KNOWN = new Set([
     "id errorCode timestamp channelName name waitedMs keptMs endsInMs previousToken changedHands validForMs handOver wanted locks",
     "lockDetails totalLocks seq cancelled totalCount metadata updated authorUid profile since ownerOnline expiresInMs holderCount holders",
     "waiters queue requestId position event eventType type cause next publisher previousOwner revokedBy snapshot",
+    "online removedLocks removedKeys dropped droppedBy",
     // Options of Agora's SDK
     "withMetadata withMessage withPresence beQuiet addTimeStamp addUserId logLevel logUpload useStringUserId presenceTimeout cloudProxy",
   ].flatMap((names) => names.split(" ")),
@@ -49,6 +50,8 @@ export const GUARDS = {
   releaseLock: ["fencingToken"],
   revokeLock: ["channelType", "fencingToken", "owner"],
   removeLock: ["channelType", "fencingToken", "onlyIfFree"],
+  setLock: ["moderated"],
+  removeChannel: ["channelType"],
   item: ["revision"],
   takeOver: ["noticeSeconds", "own"],
 };
@@ -66,6 +69,7 @@ const SYNONYMS = {
   storage: /^(data|items?|metadata|entries|key|values|writes?)$/,
   owner: /^(if|only|expected)?(owner|user|holder)(id|name)?$|^(uid|from)$/,
   onlyIfFree: /^(only|(only)?(if|when))(free|available|unused|unlocked)$/,
+  moderated: /^(is)?moderat/,
   noticeSeconds: /^notice|^seconds$/,
 };
 
@@ -130,7 +134,8 @@ export function reviewStray(call, stray, options) {
   const names = isOptions(stray) && Object.keys(stray);
   const isMeant = (/** @type {string} */ guard) => !names || names.some((name) => name === guard || isMeantAs(guard, name, stray));
   const problem = `${call} has an argument that it does not take: pass all options in one object`;
-  // `releaseLock` is often bound and used as a callback, so it can get arbitrary extra arguments.
-  if (guards.some(isMeant) && (names || call !== "releaseLock")) throw malformed(`${problem}, such as { ${guards.at(-1)} }`);
+  // `releaseLock` is often bound and used as a callback, so it can get arbitrary extra arguments. An extra number for `setLock` is a ttl.
+  const isHarmless = !names && (call === "releaseLock" || (call === "setLock" && stray !== true));
+  if (guards.some(isMeant) && !isHarmless) throw malformed(`${problem}, such as { ${guards.at(-1)} }`);
   warnOnce(problem);
 }

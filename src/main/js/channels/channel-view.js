@@ -1,17 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks who has the locks of a channel, using the events of its subscription.
+ * Tracks who has the locks of a channel and who waits for them, using the events of its subscription.
  *
  * Two kinds of change are shown only if they last for `SETTLE_MS`, because they are often transient. A lock that passes from one owner to
  * the next is free between the two events. And a grant of this client looks like a grant of another tab until its reply has arrived.
  */
 import { startTimer } from "../base/clock.js";
 /** @import { GrantRef, Timer } from "../base/internal.js" */
-/** @import { ChannelRef, LockDetail, LockEvent, LockHolder, OwnerState } from "../rtm-locks.js" */
+/** @import { ChannelRef, LockDetail, LockEvent, LockHolder, OwnerState, QueueEntry } from "../rtm-locks.js" */
 
 /**
- * @typedef {Pick<LockHolder, "userId" | "fencingToken"> & { isOwn: boolean }} Holder
- * @typedef {Pick<OwnerState, "users" | "note" | "profile" | "profiles" | "ownerOnline" | "waiters"> & { holders: Holder[] }} LockView
+ * @typedef {LockHolder & { isOwn: boolean }} Holder
+ * @typedef {Pick<OwnerState, "users" | "note" | "profile" | "profiles" | "ownerOnline" | "waiters"> & Lists} LockView
+ *
+ * @typedef {object} Lists
+ * @property {Holder[]} holders
+ * @property {QueueEntry[]} [queue] the first waiters; absent until the `QUEUE` event that follows a snapshot
+ * @property {boolean} [hasMoreHolders] there are more owners than events list with their profiles
+ * @property {boolean} [hasMoreWaiters]
+ * @property {number} [version] while there are more of either, this changes with every event
  *
  * @typedef {object} Self lets the view recognize this client's own grants and requests
  * @property {string} userId
@@ -24,9 +31,11 @@ import { startTimer } from "../base/clock.js";
  * which the service may delay the event about the next owner.
  */
 const SETTLE_MS = 250;
+/** An event has the profiles of this many owners. */
+export const PROFILES_MAX = 20;
 
 /** @type {LockView} */
-export const FREE = { holders: [], users: [], ownerOnline: true, waiters: 0 };
+export const FREE = { holders: [], users: [], queue: [], ownerOnline: true, waiters: 0 };
 
 /** Returns the previous value if the next one is equal to it, and otherwise the next one. @template T @param {T} former @param {T} next */
 const same = (former, next) => (JSON.stringify(former) === JSON.stringify(next) ? former : next);
@@ -39,30 +48,41 @@ export function createChannelView(channel, self, onChange) {
   let shown;
   /** @type {Map<string, { view: LockView, timer: Timer }>} */
   const settling = new Map();
+  let events = 0;
 
   const latest = (/** @type {string} */ lockName) => settling.get(lockName)?.view ?? shown?.get(lockName) ?? FREE;
 
   /** @param {string} lockName @param {Omit<Holder, "isOwn">[]} all */
   const holdersOf = (lockName, all) => {
     const known = latest(lockName).holders.filter(({ isOwn }) => isOwn).map(({ fencingToken }) => fencingToken);
-    return all.map(({ userId, fencingToken }) =>
-      ({ userId, fencingToken, isOwn: known.includes(fencingToken) || self.owns({ ...channel, lockName, fencingToken }) }));
+    return all.map(({ userId, fencingToken, since, online, profile }) => {
+      const isOwn = known.includes(fencingToken) || self.owns({ ...channel, lockName, fencingToken });
+      return { userId, fencingToken, since, online, profile, isOwn };
+    });
   };
+
+  /** @param {LockView} view @returns {LockView} */
+  const withVersion = (view) => ({ ...view, version: view.hasMoreHolders || view.hasMoreWaiters ? events : undefined });
 
   /**
    * Builds the view of a lock from an entry of a snapshot or from an event.
-   * @param {Partial<LockDetail> & { lockName: string }} lock @returns {LockView}
+   * @param {Partial<LockDetail> & { lockName: string, timestamp?: number }} lock @returns {LockView}
    */
   const viewOf = (lock) => {
     const before = latest(lock.lockName);
-    const { lockName, owner = "", fencingToken = 0, mode, profile, expiresInMs, waiters = before.waiters } = lock;
+    const { lockName, owner = "", fencingToken = 0, mode, profile, expiresInMs, waiters = before.waiters, holderCount = 0 } = lock;
+    const hasMoreHolders = holderCount > PROFILES_MAX;
     // An event of a shared lock has `holders` only if the first 100 owners have changed. Without that list, the previous view still
     // applies.
-    if (mode && owner && !lock.holders) return before;
-    const holders = holdersOf(lockName, lock.holders ?? (owner ? [{ userId: owner, fencingToken }] : []));
+    if (mode && owner && !lock.holders) return withVersion({ ...before, hasMoreHolders });
     const [{ note = lock.note, online = lock.ownerOnline ?? !expiresInMs } = {}] = lock.holders ?? [];
+    const since = lock.since ?? before.holders.find((holder) => holder.fencingToken === fencingToken)?.since ?? lock.timestamp ?? 0;
+    const holders = holdersOf(lockName, lock.holders ?? (owner ? [{ userId: owner, fencingToken, since, online, profile }] : []));
     const profiles = lock.holders?.map((holder) => holder.profile) ?? (profile && [profile]);
-    return { holders, users: holders.map(({ userId }) => userId), note, profile, profiles, ownerOnline: online || !owner, waiters };
+    const users = holders.map(({ userId }) => userId);
+    const queue = lock.waiters === undefined ? before.queue : waiters ? undefined : [];
+    const lists = { holders, queue, hasMoreHolders, hasMoreWaiters: !!queue?.length && waiters > queue.length };
+    return withVersion({ users, note, profile, profiles, ownerOnline: online || !owner, waiters, ...lists });
   };
 
   const stopSettling = (/** @type {string} */ lockName) => {
@@ -107,6 +127,7 @@ export function createChannelView(channel, self, onChange) {
 
     /** @param {LockEvent} event */
     onEvent(event) {
+      events++;
       if (event.eventType === "SNAPSHOT") {
         const locks = new Map(event.snapshot.map((lock) => [lock.lockName, merge(shown?.get(lock.lockName), viewOf(lock))]));
         clear();
@@ -117,8 +138,12 @@ export function createChannelView(channel, self, onChange) {
       const { lockName } = event;
       if (event.eventType === "QUEUE") {
         const before = latest(lockName);
-        const owner = event.holders?.find(({ fencingToken }) => fencingToken === before.holders[0]?.fencingToken);
-        const view = { ...before, ...(owner && { note: owner.note, ownerOnline: owner.online }), waiters: event.waiters };
+        const { waiters, queue } = event;
+        const newsOf = (/** @type {Holder} */ holder) => event.holders?.find(({ fencingToken }) => fencingToken === holder?.fencingToken);
+        const owner = newsOf(before.holders[0]);
+        const holders = before.holders.map((holder) => ({ ...holder, online: (newsOf(holder) ?? holder).online }));
+        const lists = { holders, queue, hasMoreWaiters: waiters > queue.length };
+        const view = withVersion({ ...before, ...(owner && { note: owner.note, ownerOnline: owner.online }), waiters, ...lists });
         const pending = settling.get(lockName);
         if (pending) pending.view = view;
         else show(lockName, view);

@@ -43,6 +43,7 @@ import { createChannelView } from "./channel-view.js";
  * @property {string} [sent] the options that the service has on this connection
  * @property {RtmError} [error] why the subscription has failed
  * @property {boolean} [expectsSnapshot] a snapshot for the watchers is on its way
+ * @property {boolean} [hasQueues] the latest accepted subscription has `withQueue`
  * @property {boolean} [isStale] its view is from an earlier connection
  * @property {number} inFlight
  * @property {number} unsubscribes the number of unsubscribes so far
@@ -140,6 +141,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       channel.sent = textOf(options);
       channel.error = undefined;
       channel.expectsSnapshot = options.withLock !== false;
+      channel.hasQueues = options.withQueue;
       if (channel.unsubscribes > unsubscribes) return;
       grants.onSubscribed(channel.ref);
       onLatest?.();
@@ -264,8 +266,8 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
     /** What the watchers of a channel see. @param {ChannelRef} ref */
     look(ref) {
-      const { view, error, isStale } = channels.get(channelKeyOf(ref)) ?? {};
-      return { locks: view?.locks(), error, isStale };
+      const { view, error, isStale, hasQueues, expectsSnapshot } = channels.get(channelKeyOf(ref)) ?? {};
+      return { locks: view?.locks(), error, isStale, knowsQueues: hasQueues && !expectsSnapshot };
     },
 
     // Events from the session

@@ -569,6 +569,7 @@ export class RtmLockElement extends BaseElement {
     if (!this.#lock) return;
     const { handle } = this.#lock;
     if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);
+    const ask = () => void handle.acquire();
     /** @type {Partial<Record<Action, () => unknown>>} */
     const actions = {
       ask: () => handle.ask(format(this, { text: "askMessage" })).then(() => (this.#news.hasAsked = true)),
@@ -577,9 +578,9 @@ export class RtmLockElement extends BaseElement {
       cancelTakeOver: handle.cancelTakeOver,
       handOver: () => handle.give(nextWaiter(handle.state).userId),
       keepEditing: handle.touch,
-      resume: handle.touch,
-      joinLine: handle.touch,
-      retry: handle.touch,
+      resume: ask,
+      joinLine: ask,
+      retry: ask,
     };
     try {
       await actions[action]?.();

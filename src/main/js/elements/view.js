@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Pure functions that choose the messages and buttons of the elements for each situation. They do not use the DOM. */
+import { forbidsRetry } from "../base/errors.js";
 import { NO_TICKET_MS } from "../handle/timetable.js";
 /** @import { BarTextName } from "../bar.js" */
 /** @import { FormState, TextName } from "../elements.js" */
@@ -184,6 +185,8 @@ function withoutLock(situation) {
   const { handle, outage, modes } = situation;
   const isReading = !!modes?.lockOnEdit && handle?.status === "idle" && !handle.lost && !handle.error;
   const actions = /** @type {Action[]} */ (handle?.status === "idle" && !isReading ? ["retry"] : []);
+  const stop = handle?.status === "idle" && [handle.error, handle.lost].find((reason) => forbidsRetry(Object(reason).detail));
+  if (stop) return view("error", { text: "lost", reason: stop.message }, { actions });
   const acceptsInput = mayType(situation);
   /** @type {Line | undefined} */
   const refusal = handle?.error && handle.status !== "waiting" ? { text: "refused", reason: handle.error.message } : undefined;

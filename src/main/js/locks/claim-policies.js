@@ -54,7 +54,10 @@ const isAlreadyWaiting = (error) => error.errorCode === WAITS_ALREADY;
  * @param {RtmError} error
  */
 const canRecreate = (claim, error) =>
-  error.errorCode === NO_SUCH_LOCK && waits(claim) && claim.request.options.create;
+  error.errorCode === NO_SUCH_LOCK &&
+  waits(claim) &&
+  claim.request.options.create &&
+  !claim.isModerated;
 
 /**
  * Whether the claim's acquire would create its removed lock with room for more holders than before.
@@ -147,7 +150,7 @@ export const STANDING = {
   isFinalGrant: (grant, options) => grant.renewable === false || !!options.keepSeconds,
   afterLoss(claim, cause) {
     const isTimeUp = cause === "DEADLINE" || (cause === "MAX_HOLD" && claim.state.isFinal);
-    if (isTimeUp || !waits(claim)) return "END";
+    if (isTimeUp || claim.mustStop || !waits(claim)) return "END";
     if (cause === "REMOVED" && wouldLiftLimit(claim)) return "END";
     return MAY_STILL_OWN.includes(cause) ? "RETRY" : "PAUSE";
   },

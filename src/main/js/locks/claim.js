@@ -78,6 +78,11 @@ import { coalescingKeyOf } from "./claim-options.js";
  * @property {number} [lastToken] the fencing token with which it was last granted; `Infinity` for
  *   several locks, which have no common token
  * @property {number} [removedLimit] the `maxHolders` that its lock had when it was removed
+ * @property {boolean} [isModerated] its lock is known to be moderated, so it never creates it
+ * @property {boolean} [mayMissNews] it has lost its grant, and may not have heard yet that the
+ *   channel was removed. That news precedes the reply to its next acquire, which creates nothing
+ * @property {boolean} [isRemoved] its channel is known to have been removed since it began
+ * @property {boolean} [mustStop] the service has ended its grant in a way that forbids a retry
  * @property {boolean} [isBorrowing] it uses the grant of `keepLock` or a handle, or is about to
  * @property {boolean} [isYielding] it has stopped sharing the lock, to let other clients go first
  * @property {boolean} [lacksChangeWait] the service is too old to change its wait

@@ -6,6 +6,7 @@
  * @format
  */
 import { LockLostError } from "../base/errors.js";
+import { channelRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
 import { createAcquireReplies, grantsIn } from "./acquire-replies.js";
 import { createAcquireRequests } from "./acquire-requests.js";
@@ -34,7 +35,9 @@ import { createStepLoop } from "./step-loop.js";
 
 /** @param {ClaimParts} parts */
 export function createClaims(parts) {
-  const machine = createLockMachine();
+  const machine = createLockMachine(
+    (channel) => parts.requests.matching("removeChannel", channelRefOf(channel))[0]?.earlierClaims,
+  );
   const loop = createStepLoop(machine, perform);
   const { input } = loop;
   const timers = createClaimTimers(machine, loop);
@@ -177,6 +180,17 @@ export function createClaims(parts) {
       loop.run();
     },
 
+    /** @param {Ref} channel */
+    removeChannel(channel) {
+      const earlierClaims = machine.claimsIn(channel);
+      /** @param {unknown} reply */
+      const onReply = (reply) => {
+        input(machine.onChannelRemoved)(earlierClaims);
+        return reply;
+      };
+      return parts.start("removeChannel", channel, { earlierClaims, onReply }).promise;
+    },
+
     update: input(machine.update),
     takeOver: input(machine.takeOver),
     defer: input(machine.defer),
@@ -187,7 +201,7 @@ export function createClaims(parts) {
     // Events from the session
 
     releaseUnclaimed: input(machine.onUnclaimedGrant),
-    onRemoved: input(machine.onRemoved),
+    onLost: input(machine.onLost),
     onGone: input(machine.onGone),
     onAuthorized: input(machine.onAuthorized),
     onNewSession: input(machine.onNewSession),

@@ -31,7 +31,7 @@
  * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
 import { VALID_PART, latestJump, now, startTimer } from "../base/clock.js";
-import { LockLostError } from "../base/errors.js";
+import { LockLostError, endingOf, forbidsRetry } from "../base/errors.js";
 import { forEachListener } from "../base/events.js";
 import { channelKeyIn, channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
@@ -97,11 +97,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   /** @type {Map<string, Grant>} */
   const held = new Map();
   /**
-   * The highest fencing token known to have ended, by lock. It is needed because `LOCK_LOST` may arrive before the reply that grants the
-   * lock.
-   * @type {Map<string, number>}
+   * The latest `LOCK_LOST` event of each lock. It is needed because the event may arrive before the reply that grants the lock.
+   * @type {Map<string, GrantRef & Ending>}
    */
-  const endedTokens = new Map();
+  const losses = new Map();
   /**
    * The latest `LOCK_WANTED` event of each lock, for `onWanted` listeners that are added later. After a reload, the event arrives before
    * the app has acquired the lock again.
@@ -323,7 +322,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     retain(keys) {
       const locks = new Set([...keys, ...held.keys()]);
       const channels = new Set([...locks].map(channelKeyIn));
-      for (const byLock of [endedTokens, wanted]) for (const key of byLock.keys()) if (!locks.has(key)) byLock.delete(key);
+      for (const byLock of [losses, wanted]) for (const key of byLock.keys()) if (!locks.has(key)) byLock.delete(key);
       for (const key of unsubscribed.keys()) if (!channels.has(key)) unsubscribed.delete(key);
       ends.retain((lock) => locks.has(keyOf(lock)));
     },
@@ -340,9 +339,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
 
     /** @param {GrantRef & Ending} event `LOCK_LOST` */
     onLost(event) {
-      const { cause, revokedBy, reason, fencingToken } = event;
-      endedTokens.set(keyOf(event), fencingToken);
-      lose(event, { cause, ...(revokedBy && { revokedBy, reason }) });
+      losses.set(keyOf(event), event);
+      lose(event, endingOf(event));
     },
 
     onSubscribed: (/** @type {Api.ChannelRef} */ channel) => void unsubscribed.delete(channelKeyOf(channel)),
@@ -383,7 +381,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      */
     add(reply, sentAt, { onWanted, onAdded, firstTicket } = {}) {
       const lock = lockRefOf(reply);
-      if (lock.fencingToken <= (endedTokens.get(keyOf(lock)) ?? 0)) throw new LockLostError({ cause: "LOST" });
+      const loss = losses.get(keyOf(lock));
+      if (loss && lock.fencingToken <= loss.fencingToken) throw new LockLostError(forbidsRetry(loss) ? endingOf(loss) : { cause: "LOST" });
       const grant = grantOf(reply, sentAt);
       held.set(keyOf(lock), grant);
       onAdded?.();

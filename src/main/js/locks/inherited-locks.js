@@ -138,6 +138,7 @@ export function createInheritedLocks({ requests, releaseUnclaimed, onUnclaimed }
     keys: allKeys,
     clear,
     onHeld,
+    has: (/** @type {Ref} */ lock) => unclaimed.has(keyOf(lock)),
     isEmpty: () => !unclaimed.size,
 
     /** @param {ChannelRef} channel */

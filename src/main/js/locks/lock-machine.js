@@ -22,6 +22,8 @@
  * | PAUSED  | the pause is over                                               | QUEUED            |
  * | any     | the latest grant of `keepLock` or a handle reaches its deadline | DONE              |
  * | any     | their lock is removed, and they would lift its `maxHolders`     | DONE              |
+ * | any     | their moderated lock is revoked or removed, or they are dropped | DONE              |
+ * | any     | the channel of any claim but an `acquireLock` is removed        | DONE              |
  * | any     | withdrawn; its wait is cancelled                                | DONE              |
  *
  * A claim's policy chooses among these rows (claim-policies.js). The app can change the options of
@@ -33,12 +35,21 @@
  * come from a claim that has left, a late reply or a login.
  * @format
  */
-import { LockLostError, causeOf, inUse } from "../base/errors.js";
+import {
+  LockLostError,
+  NO_SUCH_LOCK,
+  causeOf,
+  channelRemoved,
+  endingOf,
+  forbidsRetry,
+  inUse,
+} from "../base/errors.js";
 import { beginChange, endChange, nextToChange } from "./claim-changes.js";
 import {
   countsAsHolder,
   isActive,
   isAsking,
+  isDone,
   isHolding,
   isPaused,
   isQueued,
@@ -72,8 +83,8 @@ import {
   readyCoalescedOf,
 } from "./lock-turns.js";
 import { isTakeOverRefused } from "./refusals.js";
-/** @import { ClaimOptions, Ref, StatedGrant } from "../base/internal.js" */
-/** @import { Grant, LockRef, RtmError, TakeOver } from "../rtm-locks.js" */
+/** @import { ClaimOptions, GrantRef, Ref, StatedGrant } from "../base/internal.js" */
+/** @import { ChannelRef, Grant, LockRef, RtmError, TakeOver } from "../rtm-locks.js" */
 /** @import { PendingChange } from "./claim-changes.js" */
 /** @import { AskingClaim, Claim, ClaimState, Done, HoldingClaim, QueuedClaim } from "./claim.js" */
 /** @import { Lock } from "./lock-table.js" */
@@ -101,7 +112,11 @@ function wouldStarveOthers(claim, grant) {
   return isNewSharer && isOldGrant && grant.wanted;
 }
 
-export function createLockMachine() {
+/**
+ * @param {(channel: ChannelRef) => Claim[] | undefined} [claimsBeforeRemoval] if this client is
+ *   removing the channel, the claims that began before that call
+ */
+export function createLockMachine(claimsBeforeRemoval) {
   const table = createLockTable();
   const { claimsOf } = table.queries;
   /** The steps that transitions have queued. They go before all others. @type {Step[]} */
@@ -199,23 +214,54 @@ export function createLockMachine() {
     remove(claim, staysReserved);
   }
 
+  /** Ends a claim in any phase, and tells its caller. @param {Claim} claim @param {RtmError} error */
+  function stop(claim, error) {
+    withdraw(claim, false);
+    end(claim, error);
+  }
+
   /**
    * Ends `keepLock` or a handle, whose grant has reached a time limit that cannot be renewed.
    * @param {Claim} claim
    */
-  function expire(claim) {
-    withdraw(claim, false);
-    end(claim, new LockLostError({ cause: "DEADLINE" }));
+  const expire = (claim) => stop(claim, new LockLostError({ cause: "DEADLINE" }));
+
+  /**
+   * Notes what decides whether a claim may create its lock again.
+   * @param {LockRef} ref
+   * @param {{ cause?: string, maxHolders?: unknown, moderated?: unknown }} news a loss, or the
+   *   detail of a refusal
+   */
+  function noteSettings(ref, { maxHolders, moderated }) {
+    for (const claim of table.open(ref).claims) {
+      if (typeof maxHolders === "number") claim.removedLimit = maxHolders;
+      if (moderated) claim.isModerated = true;
+    }
   }
 
   /**
-   * Notes the limit of a removed lock, if the news states one.
-   * @param {LockRef} ref
-   * @param {{ cause?: string, maxHolders?: unknown }} news a loss, or the detail of a refusal
+   * Ends the claims that would create their lock again. A holder learns of the removal from its own
+   * `LOCK_LOST`, and an `acquireLock` from its reply.
+   * @param {Claim[]} claims those that began before their channel was removed
    */
-  function onRemoved(ref, { maxHolders }) {
-    if (typeof maxHolders !== "number") return;
-    for (const claim of table.open(ref).claims) claim.removedLimit = maxHolders;
+  function onChannelRemoved(claims) {
+    for (const claim of claims) {
+      claim.isRemoved = true;
+      if (isDone(claim) || isHolding(claim) || !claim.policy.isManaged) continue;
+      stop(claim, channelRemoved());
+    }
+  }
+
+  /**
+   * The service has told one claim that its channel is gone. If that is news, it applies to the
+   * others too. If not, they may have begun after the removal.
+   * @param {Claim} claim
+   * @param {string | undefined} cause
+   */
+  function spreadRemoval(claim, cause) {
+    if (cause !== "CHANNEL_REMOVED" || claim.isRemoved) return;
+    const [ref] = claim.request.refs;
+    onChannelRemoved(claimsBeforeRemoval?.(ref) ?? table.queries.claimsIn(ref));
   }
 
   /** @param {Claim} claim */
@@ -233,6 +279,7 @@ export function createLockMachine() {
    * @param {boolean} hasEndedOnArrival
    */
   function lose(claim, lock, cause, hasEndedOnArrival) {
+    claim.mayMissNews = claim.policy.isStanding && cause !== "REMOVED";
     switch (claim.policy.afterLoss(claim, cause)) {
       case "LEAVE_LOCK":
         leave(claim, lock);
@@ -420,6 +467,7 @@ export function createLockMachine() {
         each.lastToken = grant.fencingToken ?? Infinity;
         each.takeOver = undefined;
         each.lacksChangeWait = false;
+        each.mayMissNews = false;
         enter(each, { phase: "HOLDING", sent, isFinal });
         if (each !== claim) dueSteps.push({ type: "JOIN", claim: each, grant });
       }
@@ -433,7 +481,12 @@ export function createLockMachine() {
     /** @param {AskingClaim} claim @param {RtmError} error */
     onRefusal(claim, error) {
       const { wait, sent, originalTakeOver } = claim.state;
-      if (!isList(claim)) onRemoved(claim.request.refs[0], error.detail ?? {});
+      if (!isList(claim)) noteSettings(claim.request.refs[0], error.detail ?? {});
+      if (forbidsRetry(error.detail)) {
+        fail(claim, error);
+        return spreadRemoval(claim, causeOf(error));
+      }
+      if (error.errorCode === NO_SUCH_LOCK) claim.mayMissNews = false;
       const isOwnCancellation = wait === "CANCELLING" && causeOf(error) === "CANCELLED";
       if (isOwnCancellation) return isList(claim) ? queueLast(claim) : queue(claim);
 
@@ -454,7 +507,26 @@ export function createLockMachine() {
       fail(claim, error);
     },
 
-    onRemoved,
+    onChannelRemoved,
+
+    /**
+     * Takes a `LOCK_LOST` event, before its grant ends. The event may be a repeat, or may concern a
+     * grant that has already ended in this client, whose claim is asking again.
+     * @param {GrantRef & LockLostError["detail"]} event
+     */
+    onLost(event) {
+      noteSettings(event, event);
+      if (!forbidsRetry(event)) return;
+      const lock = table.open(event);
+      const isLatest = lock.token === event.fencingToken;
+      for (const claim of lock.claims) {
+        const hadGrant = (isActive(claim) && isLatest) || claim.lastToken === event.fencingToken;
+        if (!hadGrant || isDone(claim)) continue;
+        if (isHolding(claim)) claim.mustStop = true;
+        else if (claim.policy.isManaged) stop(claim, new LockLostError(endingOf(event)));
+        spreadRemoval(claim, event.cause);
+      }
+    },
 
     /** The service has found the claim's waiting acquire in a deadlock. @param {Claim} claim */
     onDeadlock(claim) {

@@ -10,7 +10,7 @@
  */
 import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
-import { channelKeyOf, keysOf } from "../base/lock-ref.js";
+import { channelKeyOf, channelRefOf, keysOf } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
@@ -30,7 +30,7 @@ import { createLoginToken } from "./login-token.js";
 import { createStoredSession } from "./stored-session.js";
 /** @import { GrantRef, Json, Settings, Timer, WireLoginReply } from "../base/internal.js" */
 import { notePageUser } from "../base/page-user.js";
-/** @import { ChannelRef, LinkState, Reply } from "../rtm-locks.js" */
+/** @import { ChannelRef, LinkState, LockRef, Reply } from "../rtm-locks.js" */
 /** @import { Request, Start } from "../transport/requests.js" */
 
 const LOGOUT_MS = 2000;
@@ -196,6 +196,13 @@ export function createSession(options, emit) {
   /** Reports the release of an inherited lock. A call that is asking for it gets it, or a new grant. @param {GrantRef} lock */
   function onUnclaimed(lock) {
     if (!claims.machine.claimsOf(lock).length) tell({ event: "session", type: "LOCK_LOST", cause: "UNCLAIMED", ...lock });
+  }
+
+  /** Whether the previous page has left this one a seat or a place at a moderated lock. @param {LockRef} lock */
+  async function inheritsModerated(lock) {
+    if (!inherited.has(lock)) return false;
+    const { locks } = await start("getLock", { ...channelRefOf(lock), only: lock.lockName }, { mayLackRight: true }).promise;
+    return !!locks[0]?.moderated && inherited.has(lock);
   }
 
   const keysInUse = () => [...claims.machine.keys(), ...inherited.keys(), ...requests.all().flatMap(({ fields }) => keysOf(fields))];
@@ -416,7 +423,7 @@ export function createSession(options, emit) {
   const onEvent = (message) => {
     const { type, requestId, nodes } = message;
     if (type === "LOCK_LOST") {
-      if (message.cause === "REMOVED") claims.onRemoved(message, message);
+      claims.onLost(message);
       inherited.onLost(message);
       grants.onLost(message);
       claims.onGone(message);
@@ -524,7 +531,7 @@ export function createSession(options, emit) {
 
   const parts = { connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };
   const state = { isEnded: () => isEnded, isOnline: () => isOnline, tokenError: () => tokenError, token: token.current };
-  return { ...parts, ...state, start, login, revive, logout, renewToken: token.renew };
+  return { ...parts, ...state, start, login, revive, logout, inheritsModerated, renewToken: token.renew };
 }
 
 /** @typedef {ReturnType<typeof createSession>} Session */

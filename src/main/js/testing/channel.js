@@ -71,9 +71,9 @@ export class Channel {
       if (session?.isOnline && session.subscriptions.get(this)?.[kind]) session.sendEvent(event, this);
   }
 
-  views(withQueue = false) {
-    const deadlocked = withQueue ? new WaitGraph(this).deadlocked() : undefined;
-    return [...this.locks.values()].map((lock) => lock.view(deadlocked));
+  views(withQueue = false, isWhole = false) {
+    const deadlocked = withQueue || isWhole ? new WaitGraph(this).deadlocked() : undefined;
+    return [...this.locks.values()].map((lock) => lock.view(deadlocked, isWhole));
   }
 
   storageEvent(/** @type {string} */ eventType, /** @type {string} */ publisher) {

@@ -7,6 +7,11 @@ import { Refusal } from "./requests.js";
 /** @typedef {import("./session.js").Session} Session @typedef {import("./waiter.js").Waiter} Waiter */
 
 const QUEUE_SHOWN_MAX = 100;
+const PROFILES_SHOWN_MAX = 20;
+
+/** Lists owners or waiters. Unless the list is whole, only the first ones have a profile. @param {(Owner | Waiter)[]} all */
+const viewsOf = (all, isWhole = false) =>
+  all.map((each, i) => (isWhole || i < PROFILES_SHOWN_MAX ? each.view() : { ...each.view(), profile: undefined }));
 
 export class Lock {
   /** @type {Owner[]} */
@@ -29,7 +34,7 @@ export class Lock {
    * @param {string} lockName
    * @param {any} request
    */
-  constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
+  constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable, temporary, moderated }) {
     this.service = channel.service;
     this.channel = channel;
     this.ref = { ...channel.ref, lockName };
@@ -38,6 +43,7 @@ export class Lock {
     this.isTemporary = isAcquired || temporary;
     this.maxHoldSeconds = isAcquired ? 0 : maxHoldSeconds;
     this.maxHolders = maxHolders;
+    this.isModerated = !isAcquired && !!moderated;
     this.renewable = isAcquired || renewable !== false;
     /** An upper bound on the fencing tokens of this lock's grants so far. */
     this.lastToken = channel.removedToken;
@@ -53,6 +59,11 @@ export class Lock {
 
   get isUnused() {
     return this.isTemporary && !this.owners.length && !this.waiters.length;
+  }
+
+  /** How many sessions may share the lock. */
+  get seats() {
+    return this.maxHolders || (this.isModerated ? 1 : Infinity);
   }
 
   ownerOf(/** @type {Session} */ session) {
@@ -80,7 +91,7 @@ export class Lock {
   }
 
   hasRoom(/** @type {Waiter} */ { isShared }, owners = this.owners) {
-    return !owners.length || (isShared && owners[0].isShared && owners.length < (this.maxHolders || Infinity));
+    return !owners.length || (isShared && owners[0].isShared && owners.length < this.seats);
   }
 
   ownerText() {
@@ -95,10 +106,10 @@ export class Lock {
   }
 
   /** A refusal that names the present owner. @param {number} errorCode @param {string} reason @param {string} [cause] */
-  refusal(errorCode, reason, cause) {
+  refusal(errorCode, reason, cause, more = {}) {
     const [owner] = this.owners;
     const current = { owner: owner?.session.userId ?? "", since: owner?.since ?? 0, profile: owner?.terms.profile };
-    const detail = { cause, ...current, waiters: this.waiters.length };
+    const detail = { cause, ...current, waiters: this.waiters.length, ...more };
     return new Refusal(errorCode, reason, detail, this.ref.lockName);
   }
 
@@ -130,7 +141,8 @@ export class Lock {
 
   limits() {
     const { maxHoldSeconds, maxHolders, renewable } = this;
-    return { maxHoldSeconds: maxHoldSeconds || undefined, maxHolders: maxHolders || undefined, renewable: renewable ? undefined : false };
+    const flags = { renewable: renewable ? undefined : false, moderated: this.isModerated || undefined };
+    return { maxHoldSeconds: maxHoldSeconds || undefined, maxHolders: maxHolders || undefined, ...flags };
   }
 
   /**
@@ -251,10 +263,10 @@ export class Lock {
    * The lock's state, as `getLock` and snapshots list it. The queue is included only if `deadlocked` is passed.
    * @param {Set<Waiter>} [deadlocked] the waiters to mark as deadlocked
    */
-  view(deadlocked) {
+  view(deadlocked, isWhole = false) {
     const { owners, waiters } = this;
     const [owner] = owners;
-    const shown = waiters.slice(0, QUEUE_SHOWN_MAX);
+    const shown = isWhole ? waiters : waiters.slice(0, QUEUE_SHOWN_MAX);
     return {
       lockName: this.ref.lockName,
       owner: owner?.session.userId ?? "",
@@ -267,9 +279,9 @@ export class Lock {
       ...this.limits(),
       endsInMs: owner?.endsInMs(),
       profile: owner?.terms.profile,
-      ...(owner?.isShared && { mode: "shared", holderCount: owners.length, holders: owners.map((each) => each.view()) }),
+      ...(owner?.isShared && { mode: "shared", holderCount: owners.length, holders: viewsOf(owners, isWhole) }),
       note: owner?.terms.note || undefined,
-      queue: deadlocked && shown.map((waiter) => ({ ...waiter.view(), deadlock: deadlocked.has(waiter) || undefined })),
+      queue: deadlocked && viewsOf(shown, isWhole).map((view, i) => ({ ...view, deadlock: deadlocked.has(shown[i]) || undefined })),
     };
   }
 
@@ -280,7 +292,7 @@ export class Lock {
     const event = { event: "lock", eventType, ...ref, owner: first?.session.userId ?? "", ttl, fencingToken: subject?.token, ...change };
     const limits = eventType === "SET" && this.limits();
     const kept = first?.isLeft && { expiresInMs: first.expiresInMs() };
-    const holders = subject && first && owners.length <= OWNERS_SHOWN_MAX ? owners.map((owner) => owner.view()) : undefined;
+    const holders = subject && first && owners.length <= OWNERS_SHOWN_MAX ? viewsOf(owners) : undefined;
     const shared = (subject ?? first)?.isShared && { mode: "shared", holderCount: owners.length, holders };
     const note = (eventType === "ACQUIRED" && subject?.terms.note) || undefined;
     const texts = { note, profile: first?.terms.profile };

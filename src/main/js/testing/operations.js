@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The handlers of the requests for a channel. Each replies, queues the request or throws a refusal (protocol/README.md). */
 import { Lock } from "./lock.js";
+import { HOST_OPERATIONS, checkModeration, checkMayAsk, endExclusiveWaits, refuseAsModerated } from "./moderation.js";
 import { GatewayRefusal, Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
 import { readTicket, ticketOf, userOfTicket } from "./tickets.js";
@@ -41,7 +42,8 @@ const remove = (lock, session, reply) => {
     lock.removeOwner(each);
   }
   reply?.();
-  const refusal = new Refusal(-14008, `the lock was removed by '${session.userId}'`, { cause: "REMOVED", ...limit }, lock.ref.lockName);
+  const detail = { cause: "REMOVED", ...limit, moderated: lock.limits().moderated };
+  const refusal = new Refusal(-14008, `the lock was removed by '${session.userId}'`, detail, lock.ref.lockName);
   for (const waiter of waiters) {
     waiter.dequeue();
     waiter.session.refuse(waiter.request, refusal);
@@ -53,8 +55,10 @@ const remove = (lock, session, reply) => {
 
 /** @type {Record<string, Operation>} */
 export const OPERATIONS = {
+  ...HOST_OPERATIONS,
+
   getLock(session, request, channel) {
-    const locks = channel.views(request.withQueue).filter(({ lockName }) => lockName === (request.only ?? lockName));
+    const locks = channel.views(request.withQueue, request.whole).filter(({ lockName }) => lockName === (request.only ?? lockName));
     session.reply(request, { totalLocks: locks.length, locks, seq: channel.seq });
   },
 
@@ -62,7 +66,8 @@ export const OPERATIONS = {
     const { lockName, ifExists } = request;
     const known = channel.locks.get(lockName);
     const lock = known ?? new Lock(channel, lockName, request);
-    if (!known) channel.add([lock]);
+    if (known) checkModeration(known, request);
+    else channel.add([lock]);
     if (!request.temporary) lock.makeLasting();
     if (!known) lock.removeWhenUnused();
     if (known && ifExists === "error") throw new Refusal(-14004, `the lock '${lockName}' is already set`);
@@ -70,6 +75,7 @@ export const OPERATIONS = {
     if (isUpdate) lock.update(request);
     session.reply(request, { ttl: lock.ttl });
     if (isUpdate || !known) lock.publish("SET", { publisher: session.userId });
+    endExclusiveWaits(lock);
     lock.touch();
   },
 
@@ -81,6 +87,7 @@ export const OPERATIONS = {
     if (awaited) throw new Refusal(-14003, "you are already waiting for this lock", undefined, awaited.ref.lockName);
     if (!create) for (const name of namesIn(request)) channel.lock(name);
     const isOwner = locks.some((lock) => lock.ownerOf(session));
+    checkMayAsk(waiter, isOwner);
     if (!isOwner) checkMayOwn(waiter);
     if (!isOwner && request.mode === "shared") checkMayShare(waiter);
     if (isOwner) return waiter.grantAgain();
@@ -125,6 +132,7 @@ export const OPERATIONS = {
   releaseLock(session, request, channel) {
     const { to, keep } = request;
     const owners = namesIn(request).map((name) => grantToRelease(channel.lock(name), session, request));
+    if (to && owners[0].lock.isModerated) throw refuseAsModerated(owners[0].lock, "its owner cannot hand it over");
     const heir = to && heirOf(owners[0], to);
     session.reply(request);
     for (const owner of owners) {
@@ -151,6 +159,31 @@ export const OPERATIONS = {
     const latestTokens = lock.owners.length ? lock.owners.map(({ token }) => token) : [lock.lastToken];
     if (request.fencingToken && !latestTokens.includes(request.fencingToken)) throw staleToken(lock, request.fencingToken);
     remove(lock, session, () => session.reply(request));
+  },
+
+  removeChannel(session, request, channel) {
+    const { service, storage } = channel;
+    const locks = [...channel.locks.values()];
+    const counts = { removedLocks: locks.length, removedKeys: storage.items.size };
+    const waiters = new Set(locks.flatMap((lock) => lock.waiters));
+    for (const lock of locks) {
+      channel.remove(lock);
+      lock.removal?.cancel();
+      for (const owner of lock.owners) {
+        owner.sendLoss("CHANNEL_REMOVED");
+        lock.removeOwner(owner);
+      }
+    }
+    const refusal = new Refusal(-14007, `the channel was removed by '${session.userId}'`, { cause: "CHANNEL_REMOVED" });
+    for (const waiter of waiters) {
+      waiter.dequeue();
+      waiter.session.refuse(waiter.request, refusal);
+    }
+    storage.write({ op: "removeChannelMetadata" }, { userId: session.userId, now: service.now, bytesMax: 0 });
+    session.reply(request, counts);
+    if (!counts.removedLocks && !counts.removedKeys) return;
+    channel.seq++;
+    for (const { session: each } of service.connections) if (each?.isOnline && each.subscriptions.has(channel)) channel.sendSnapshots(each);
   },
 
   commitLock(session, request, channel) {
@@ -242,6 +275,7 @@ const checkMayWait = (waiter, busy) => {
   const { service, request, locks } = waiter;
   const { userId } = waiter.session;
   const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = service.settings;
+  if (!request.retry && busy.isModerated) throw busy.refusal(-14007, "the lock is moderated: wait for it with 'retry'", "NOT_ADMITTED");
   if (!request.retry) throw busy.refusal(-14007, busy.ownerText(), "BUSY");
   const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
   if (full) {

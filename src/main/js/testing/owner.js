@@ -53,7 +53,8 @@ export class Owner {
   }
 
   sendLoss(/** @type {string} */ cause, details = {}) {
-    if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...details, timestamp: this.service.now }));
+    const { moderated } = this.lock.limits();
+    if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...details, moderated, timestamp: this.service.now }));
   }
 
   /**

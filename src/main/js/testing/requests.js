@@ -6,6 +6,7 @@ import { CHECKS, Refusal, isObject, malformed, mismatch, operationOf, withoutNul
 export { Refusal };
 
 const RETRYABLE = [...UNDECIDED, BUSY];
+const FINAL_CAUSES = ["CHANNEL_REMOVED", "DROPPED", "MODERATED"];
 /** Maps three error codes of lock operations to the codes that storage operations use for the same errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
 /** These operations accept `lockNames`, in which case the first name serves as `lockName`. */
@@ -20,7 +21,8 @@ const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Obj
 export const refusalFrame = ({ id, op }, { errorCode, reason, detail }) => {
   const operation = isOperation(op) ? operationOf(op) : "RTMOperation";
   const code = operation.includes("ChannelMetadata") ? STORAGE_CODES[errorCode] ?? errorCode : errorCode;
-  return { id, errorCode: code, operation, reason, detail, retryable: RETRYABLE.includes(code) };
+  const retryable = RETRYABLE.includes(code) && !FINAL_CAUSES.includes(detail?.cause);
+  return { id, errorCode: code, operation, reason, detail, retryable };
 };
 
 /** Parses a frame, or throws a refusal. @param {string} frame @returns {any} */

@@ -22,7 +22,8 @@
 
 /** @param {Waiter} waiter @param {Lock} lock @returns {Need[]} */
 const needsAt = (waiter, lock) => {
-  if (waiter.isKept(lock)) return [];
+  // A waiter of a moderated lock depends only on the host.
+  if (waiter.isKept(lock) || lock.isModerated) return [];
   const needs = [];
   if (!lock.hasRoom(waiter)) {
     const nodes = lock.owners.filter(({ isLeft, session }) => !isLeft && session.isOnline).map(({ session }) => session);

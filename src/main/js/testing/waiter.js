@@ -58,12 +58,13 @@ export class Waiter {
 
   /**
    * The first lock that this request cannot have now. A lock is available if it has room, and its first online waiter, if any, is this
-   * session or is waiting for a lock that this session owns.
+   * session or is waiting for a lock that this session owns. Without an admission, a moderated lock is available only to a take-over.
    */
   firstUnavailable() {
     const { session } = this;
     return this.locks.find((lock) => {
       if (!lock.hasRoom(this)) return !this.isKept(lock);
+      if (lock.isModerated) return lock.takeOver?.waiter !== this;
       const next = lock.nextWaiter();
       if (!next || next.session === session) return false;
       return !(next.request.lockNames && next.locks.some((each) => !each.hasRoom(next) && each.ownerOf(session)));
@@ -161,9 +162,14 @@ export class Waiter {
   }
 
   refuse(/** @type {string} */ cause, /** @type {string} */ reason) {
-    this.dequeue();
-    this.session.refuse(this.request, this.busyLock().refusal(-14007, reason, cause));
+    this.fail(cause, reason);
     queuesChanged(this.locks);
+  }
+
+  /** Like `refuse`, but the caller must call `queuesChanged`. @param {string} cause @param {string} reason */
+  fail(cause, reason, more = {}) {
+    this.dequeue();
+    this.session.refuse(this.request, this.busyLock().refusal(-14007, reason, cause, more));
   }
 
   /** The lock to name in an error reply: the first requested lock that has an owner, or else the first of all. */

@@ -11,6 +11,9 @@
  * | a removal, a revocation or a commit | may still be refused |
  * | any other, and any repeat | is refused, or is waiting too |
  *
+ * Admitting, moving or dropping a waiter counts as a revocation. The removal of a channel waits while any earlier request of the channel
+ * may still be refused, and all later ones wait for its reply.
+ *
  * A channel's storage is shared by its locks. So its reads, writes and commits also wait for a commit to it that is refused or waiting. A
  * read or write that waits is overtaken neither by them, nor by a request that frees a lock of the channel. It is never repeated here.
  *
@@ -38,16 +41,20 @@ import { channelKeyOf, keysOf } from "../base/lock-ref.js";
 const UNDONE_BY = {
   setLock: ["setLock", "removeLock"],
   removeLock: [],
-  acquireLock: ["releaseLock", "commitLock", "removeLock", "revokeLock"],
+  acquireLock: ["releaseLock", "commitLock", "removeLock", "revokeLock", "dropWaiter"],
   releaseLock: ["acquireLock"],
   cancelAcquire: ["acquireLock"],
   changeWait: ["changeWait"],
   askForLock: ["askForLock"],
   revokeLock: [],
   commitLock: [],
+  admitWaiter: [],
+  moveWaiter: [],
+  dropWaiter: [],
+  removeChannel: [],
 };
 
-const UNREPEATABLE = ["removeLock", "revokeLock", "commitLock"];
+const UNREPEATABLE = ["removeLock", "revokeLock", "commitLock", "admitWaiter", "moveWaiter", "dropWaiter"];
 const URGENT = ["releaseLock", "cancelAcquire"];
 const FREEING = ["releaseLock", ...UNREPEATABLE];
 
@@ -57,7 +64,7 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 /**
  * @typedef {object} Place
  * @property {string[]} keys the locks that the request changes, or that guard it
- * @property {Set<Request>} followers the requests that wait for it because of the channel's storage
+ * @property {Set<Request>} followers the requests that wait for it because of the channel's storage or removal
  * @property {boolean} [isFlushed] it waits for nothing
  * @property {boolean} isRefused
  * @property {boolean} isHeldBack it is due, and waits for an earlier request
@@ -89,6 +96,8 @@ export function createLockOrder(transmit, sendPing) {
   const queues = new Map();
   /** The pending requests that use the storage of each channel, oldest first. @type {Map<string, Set<Request>>} */
   const storageUsers = new Map();
+  /** The pending removals of channels. @type {Set<Request>} */
+  const removals = new Set();
 
   /** @param {Request} request @param {(queue: Request[], index: number) => Request[]} pick */
   const neighbours = (request, pick) => {
@@ -150,6 +159,12 @@ export function createLockOrder(transmit, sendPing) {
     return [...(storageUsers.get(channelKeyOf(request.fields)) ?? [])].filter(blocks).at(-1);
   };
 
+  /** A request for which this one has to wait because one of the two removes their channel. @param {Request} request */
+  const removalBlockerOf = (request) =>
+    [...(removals.has(request) ? places : removals).keys()].find(
+      (other) => other.serial < request.serial && channelKeyOf(other.fields) === channelKeyOf(request.fields) && mayBeRefused(other),
+    );
+
   return {
     before,
     after,
@@ -158,7 +173,8 @@ export function createLockOrder(transmit, sendPing) {
     /** @param {Request} request */
     add(request) {
       if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request))) return;
-      const keys = lockKeysOf(request);
+      if (request.op === "removeChannel") removals.add(request);
+      const keys = removals.has(request) ? [] : lockKeysOf(request);
       places.set(request, { keys, isRefused: false, isHeldBack: false, keepsTurn: false, overtaken: new Set(), followers: new Set() });
       const channelKey = channelKeyOf(request.fields);
       if (usesStorage(request)) storageUsers.set(channelKey, (storageUsers.get(channelKey) ?? new Set()).add(request));
@@ -177,6 +193,7 @@ export function createLockOrder(transmit, sendPing) {
       const users = storageUsers.get(channelKey);
       if (users?.delete(request) && !users.size) storageUsers.delete(channelKey);
       places.delete(request);
+      removals.delete(request);
     },
 
     /**
@@ -196,9 +213,12 @@ export function createLockOrder(transmit, sendPing) {
       if (place.isFlushed) return (place.isHeldBack = false);
       const earlier = before(request);
       const blockers = earlier.filter(blockerTestOf(request, place));
-      const storageBlocker = storageBlockerOf(request);
-      if (storageBlocker) places.get(storageBlocker)?.followers.add(request);
-      place.isHeldBack = blockers.length > 0 || !!storageBlocker;
+      const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
+      if (channelBlocker) {
+        places.get(channelBlocker)?.followers.add(request);
+        blockers.push(channelBlocker);
+      }
+      place.isHeldBack = blockers.length > 0;
       if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
       blockers.filter(mayBeQueued).forEach(pingBehind);
       return place.isHeldBack;

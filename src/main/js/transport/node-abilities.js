@@ -10,6 +10,8 @@ import { operationOf, utf8Length } from "../base/request-rules.js";
 /** @import { Request } from "./requests.js" */
 
 const UTF8_BYTES_PER_CHARACTER_MAX = 3;
+/** @type {Record<string, string>} */
+const NEW_FIELDS = { removeLock: "fencingToken", revokeLock: "fencingToken", setLock: "moderated", getLock: "whole" };
 
 /** The node would close the connection. @param {Request} request @param {number} bytesMax */
 function objectionToSize({ op, text }, bytesMax) {
@@ -21,16 +23,23 @@ function objectionToSize({ op, text }, bytesMax) {
   return refusal(operationOf(op), writesStorage ? STORAGE_TOO_LARGE : FAILED, reason);
 }
 
+/** The part of a request that a node without `guardsRemovals` would ignore or not know. @param {Request} request */
+function noveltyOf({ op, fields }) {
+  if (/Waiter$|Channel$/.test(op)) return op;
+  const field = NEW_FIELDS[op];
+  return Object(fields)[field] === undefined ? undefined : `the '${field}' of ${op}`;
+}
+
 /**
  * The error for a request that must not be sent to this node, if there is one.
  * @param {Request} request
  * @param {WireLoginReply} node
  */
 export function objectionTo(request, { guardsRemovals, frameBytesMax = Infinity }) {
-  const { op, fields } = request;
-  const isGuardedRemoval = (op === "removeLock" || op === "revokeLock") && fields.fencingToken !== undefined;
-  if (isGuardedRemoval && !guardsRemovals) {
-    const reason = `this node runs an earlier release, which would ignore the 'fencingToken' of ${op}: upgrade the service`;
+  const { op } = request;
+  const novelty = !guardsRemovals && noveltyOf(request);
+  if (novelty) {
+    const reason = `this node runs an earlier release, which does not support ${novelty}: upgrade the service`;
     return refusal(operationOf(op), UNAVAILABLE, reason, "UPGRADING");
   }
   return objectionToSize(request, frameBytesMax);

@@ -36,7 +36,7 @@ const MUST_ARRIVE = /^(release|cancel)/;
 /**
  * These operations are retried when they hit the rate limit. A subscribe or a storage write is not, because a later one could overtake it.
  */
-const IS_THROTTLED = /Lock$|^get/;
+const IS_THROTTLED = /(Lock|Waiter|Channel)$|^get/;
 const THROTTLE_MS = 100;
 /** The cap on the measured round-trip time. A longer round trip is caused by a stall, and does not predict the next one. */
 const ROUND_TRIP_MS_MAX = 1000;
@@ -65,6 +65,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [isPatient] it is retried after every error that is not final
  * @property {number} postponements how often it was answered and then had to be sent again
  * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
+ * @property {import("../locks/claim.js").Claim[]} [earlierClaims] for a channel's removal: the claims that it ends
  * @property {boolean} [wasForbidden]
  * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]

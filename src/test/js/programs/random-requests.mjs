@@ -14,7 +14,7 @@ const ACQUIRE_ODDS = [[0.02], [0.03, 0.03, 0.15, 0.5], [0.03, 0.15, 0.5]];
 const HIGH_ODDS = [0.7, 0.9, 0.97];
 const USUAL_OPTIONS = ["acquireLock.create", "acquireLock.retry", "changeWait.takeOver", "takeOver.noticeSeconds"];
 /** Operations that are drawn more often than the others. */
-const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, setLock: 2 };
+const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, setLock: 4, admitWaiter: 3 };
 
 export class RandomRequests {
   #oddsByName = new Map();
@@ -73,6 +73,7 @@ const item = (random) =>
 /** How each field is drawn. `comparison.mjs` puts in what a service has made: fencing tokens, tickets, resume tokens, session keys. */
 const VALUES = {
   acquireId: (random, { acquireIds }) => random.mostly([1, ...acquireIds.slice(-4)], [0]),
+  all: flag,
   announcesLeave: flag,
   fewerPings: flag,
   attempt: (random) => random.mostly([1, 2, 3, 1000], [0, 1001]),
@@ -93,12 +94,14 @@ const VALUES = {
   message: text,
   minHoldSeconds: keepSeconds,
   mode: (random) => random.mostly(["shared", "shared", "shared", "exclusive"], ["both"]),
+  moderated: flag,
   n: (random) => random.mostly([0], [-1, undefined]),
   note: text,
   noticeSeconds: (random) => random.mostly([0, 59, 60, 60], [61]),
   onlyIfFree: flag,
   own: flag,
   owner: user,
+  position: (random) => random.mostly([1, 1, 2, 3, 9], [0, "1"]),
   reason: text,
   reloadMs: (random) => random.mostly([0, 5000], [60_001]),
   renew: (random) => random.mostly([false, false, true], ["no"]),
@@ -116,7 +119,9 @@ const VALUES = {
   to: user,
   token: () => "any",
   ttl: (random) => random.mostly([1, 200, 1000], ["x"]),
+  userId: (random) => random.mostly(random.users, BAD_NAMES),
   visible: flag,
+  whole: flag,
   withHeld: flag,
   urgent: flag,
   only: (random) => random.mostly(random.locks, BAD_NAMES),
@@ -147,7 +152,7 @@ const OPERATIONS = {
   heartbeat: { needs: ["n"], options: ["visible"] },
   subscribe: ofChannel([], ["withLock", "withStorage", "withQueue", "compact"]),
   unsubscribe: ofChannel([], []),
-  setLock: ofChannel(["lockName", "ifExists"], ["ttl", "maxHoldSeconds", "maxHolders", "renewable", "temporary"]),
+  setLock: ofChannel(["lockName", "ifExists"], ["ttl", "maxHoldSeconds", "maxHolders", "renewable", "temporary", "moderated"]),
   acquireLock: ofLocks("retry", "timeoutMs", "withPosition", "withWaiters", "create", "ttl", "maxHoldSeconds", "keepSeconds",
     "minHoldSeconds", "note", "maxHolders", "mode", "takeOver", "renew"),
   cancelAcquire: ofLock("acquireId"),
@@ -157,7 +162,11 @@ const OPERATIONS = {
   commitLock: ofLocks("fencingToken", "storage", "majorRevision", "then"),
   revokeLock: ofLock("owner", "reason", "fencingToken"),
   removeLock: ofLock("onlyIfFree", "fencingToken"),
-  getLock: ofChannel([], ["withQueue", "only"]),
+  getLock: ofChannel([], ["withQueue", "only", "whole"]),
+  admitWaiter: ofChannel(["lockName", "userId"], []),
+  moveWaiter: ofChannel(["lockName", "userId", "position"], []),
+  dropWaiter: ofChannel(["lockName", ["userId", "all"]], ["reason", "all"]),
+  removeChannel: ofChannel([], []),
   getTicket: ofLock("fencingToken", "afterAcquire"),
   setChannelMetadata: ofChannel(["data"], WRITE_OPTIONS),
   updateChannelMetadata: ofChannel(["data"], WRITE_OPTIONS),
