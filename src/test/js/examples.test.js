@@ -20,7 +20,7 @@ const examplesIn = (file) => {
 
 const nothing = () => {};
 
-/** What is there before a call, by its name. */
+/** What is there before a call, by the end of its name. */
 const SCENES = {
   releaseLock: async ({ alice }) => ({ grant: await alice.lock.acquireLock(CART) }),
   handOver: async ({ alice, service }) => {
@@ -35,6 +35,11 @@ const SCENES = {
   async askForLock({ alice, bob }) {
     await bob.lock.acquireLock(CART);
     await new Promise((onWaiting) => alice.lock.acquireLock({ ...CART, retry: true, onWaiting }).catch(nothing));
+  },
+  async Waiter({ alice, bob }) {
+    const stage = { channel: "class", lockName: "stage" };
+    await alice.lock.setLock({ ...stage, moderated: true });
+    await new Promise((onWaiting) => bob.lock.acquireLock({ ...stage, retry: true, onWaiting }).catch(nothing));
   },
   takeOver: ({ bob }) => bob.lock.acquireLock(CART),
   setChannelMetadata: async ({ alice }) => ({ grant: await alice.lock.acquireLock(CART) }),

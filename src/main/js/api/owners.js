@@ -135,6 +135,7 @@ export function createOwners(session, userId) {
       /** @param {(state: State) => void} listener */
       subscribe(listener) {
         const own = createStore(withOwnCopies(read));
+        /** @type {(() => void)[]} */
         const ends = [own.subscribe(listener)];
         if (!(lock instanceof Error)) ends.push(wholeLists.watch(lock, { ...needs, lockName: lock.lockName, onChange: own.notify }));
         return () => ends.forEach((end) => end());

@@ -160,7 +160,7 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   for (const [name, callback] of Object.entries({ onWaiting, onWanted }))
     if (callback && typeof callback !== "function") throw mismatch(`'${name}' must be a function`, callback);
   const fields = { ...defaults, ...copyOf("acquireLock", rest) };
-  if (fields.moderated) throw malformed("'moderated' is an option of setLock: an acquire cannot create a moderated lock");
+  if (rest.moderated) throw malformed("'moderated' is an option of setLock: an acquire cannot create a moderated lock");
   // A timeout that is too long for a timer means no timeout. `NaN` and `-Infinity` are kept, so that they are refused.
   if (Number(fields.timeoutMs) > TIMER_MS_MAX) delete fields.timeoutMs;
   if (fields.retry && (Number.isNaN(rest.timeoutMs) || rest.timeoutMs === -Infinity)) fields.timeoutMs = rest.timeoutMs;

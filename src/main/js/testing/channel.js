@@ -81,10 +81,13 @@ export class Channel {
     return { event: "storage", eventType, ...this.ref, majorRevision, metadata, publisher, timestamp: this.service.now };
   }
 
+  snapshotEvent() {
+    return { event: "lock", eventType: "SNAPSHOT", ...this.ref, snapshot: this.views(), seq: this.seq, timestamp: this.service.now };
+  }
+
   sendSnapshots(/** @type {Session} */ session) {
-    const { ref, seq, service } = this;
     const { withLock, withStorage, withQueue } = session.subscriptions.get(this);
-    if (withLock) session.send({ event: "lock", eventType: "SNAPSHOT", ...ref, snapshot: this.views(), seq, timestamp: service.now });
+    if (withLock) session.send(this.snapshotEvent());
     if (withStorage) session.send(this.storageEvent("SNAPSHOT", ""));
     if (withQueue) for (const lock of this.locks.values()) if (lock.waiters.length) session.send(lock.notifier.queueEvent());
   }

@@ -96,7 +96,7 @@ export class Lock {
 
   ownerText() {
     const { owners } = this;
-    const next = this.nextWaiter();
+    const next = !this.isModerated && this.nextWaiter();
     if (!owners.length) return next ? `'${next.session.userId}' is waiting for this lock together with other locks` : "the lock is free";
     const [{ session: { userId }, isLeft, keep }] = owners;
     if (!isLeft) return `the lock is owned by '${userId}'${owners[1] ? ` and ${owners.length - 1} more` : ""}`;
@@ -106,10 +106,10 @@ export class Lock {
   }
 
   /** A refusal that names the present owner. @param {number} errorCode @param {string} reason @param {string} [cause] */
-  refusal(errorCode, reason, cause, more = {}) {
+  refusal(errorCode, reason, cause) {
     const [owner] = this.owners;
     const current = { owner: owner?.session.userId ?? "", since: owner?.since ?? 0, profile: owner?.terms.profile };
-    const detail = { cause, ...current, waiters: this.waiters.length, ...more };
+    const detail = { cause, ...current, waiters: this.waiters.length };
     return new Refusal(errorCode, reason, detail, this.ref.lockName);
   }
 

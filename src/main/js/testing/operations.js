@@ -132,7 +132,7 @@ export const OPERATIONS = {
   releaseLock(session, request, channel) {
     const { to, keep } = request;
     const owners = namesIn(request).map((name) => grantToRelease(channel.lock(name), session, request));
-    if (to && owners[0].lock.isModerated) throw refuseAsModerated(owners[0].lock, "its owner cannot hand it over");
+    if (to && owners[0].lock.isModerated) throw refuseAsModerated(owners[0].lock, "it cannot be handed over, so you still own it");
     const heir = to && heirOf(owners[0], to);
     session.reply(request);
     for (const owner of owners) {
@@ -180,10 +180,12 @@ export const OPERATIONS = {
       waiter.session.refuse(waiter.request, refusal);
     }
     storage.write({ op: "removeChannelMetadata" }, { userId: session.userId, now: service.now, bytesMax: 0 });
+    const wasUsed = counts.removedLocks + counts.removedKeys > 0;
+    if (wasUsed) channel.publish("withStorage", channel.storageEvent("SNAPSHOT", ""));
     session.reply(request, counts);
-    if (!counts.removedLocks && !counts.removedKeys) return;
+    if (!wasUsed) return;
     channel.seq++;
-    for (const { session: each } of service.connections) if (each?.isOnline && each.subscriptions.has(channel)) channel.sendSnapshots(each);
+    channel.publish("withLock", channel.snapshotEvent());
   },
 
   commitLock(session, request, channel) {
@@ -275,7 +277,8 @@ const checkMayWait = (waiter, busy) => {
   const { service, request, locks } = waiter;
   const { userId } = waiter.session;
   const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = service.settings;
-  if (!request.retry && busy.isModerated) throw busy.refusal(-14007, "the lock is moderated: wait for it with 'retry'", "NOT_ADMITTED");
+  if (!request.retry && busy.isModerated)
+    throw busy.refusal(-14007, "the lock is moderated: use 'retry' to wait for an admission", "NOT_ADMITTED");
   if (!request.retry) throw busy.refusal(-14007, busy.ownerText(), "BUSY");
   const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
   if (full) {

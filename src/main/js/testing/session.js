@@ -114,6 +114,7 @@ export class Session {
   keepsOrFrees(request) {
     const { op, lockName, lockNames = [lockName], only } = request;
     const { locks } = this.service.channel(request);
+    if (request.whole) return false;
     if (op === "acquireLock" || op === "getLock") return !!locks.get(op === "getLock" ? only : lockName)?.ownerOf(this);
     if (op === "subscribe") return [...locks.values()].some((lock) => lock.ownerOf(this));
     const isInvolved = (/** @type {string} */ name) => locks.get(name)?.ownerOf(this) ?? locks.get(name)?.waiterOf(this);

@@ -162,14 +162,9 @@ export class Waiter {
   }
 
   refuse(/** @type {string} */ cause, /** @type {string} */ reason) {
-    this.fail(cause, reason);
-    queuesChanged(this.locks);
-  }
-
-  /** Like `refuse`, but the caller must call `queuesChanged`. @param {string} cause @param {string} reason */
-  fail(cause, reason, more = {}) {
     this.dequeue();
-    this.session.refuse(this.request, this.busyLock().refusal(-14007, reason, cause, more));
+    this.session.refuse(this.request, this.busyLock().refusal(-14007, reason, cause));
+    queuesChanged(this.locks);
   }
 
   /** The lock to name in an error reply: the first requested lock that has an owner, or else the first of all. */
