@@ -73,7 +73,7 @@ final class ChannelListeners {
 
     void onLockUnused(LockRef lock) {
         LockRef channel = lock.ofChannel();
-        if (muted.contains(channel) && locks.locksIn(channel).isEmpty()) {
+        if (muted.contains(channel) && !locks.usesChannel(channel)) {
             narrowIfUnwanted(channel);
         }
     }
@@ -90,7 +90,7 @@ final class ChannelListeners {
      */
     private void narrow(LockRef channel) {
         muted.remove(channel);
-        if (!channels.containsKey(channel) && !locks.locksIn(channel).isEmpty()) {
+        if (!channels.containsKey(channel) && locks.usesChannel(channel)) {
             muted.add(channel);
         }
         boolean isNeeded = channels.containsKey(channel) || muted.contains(channel);

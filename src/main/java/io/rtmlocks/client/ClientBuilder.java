@@ -36,7 +36,7 @@ public final class ClientBuilder {
 
     private final List<URI> urls = new ArrayList<>();
     private final String userId;
-    private boolean shufflesUrls;
+    private boolean shufflesUrls = true;
     private String channelType = "MESSAGE";
     private @Nullable String token;
     private @Nullable Supplier<String> tokenSupplier;
@@ -53,9 +53,9 @@ public final class ClientBuilder {
     }
 
     /**
-     * Adds the URL of a node. The client first tries the URLs in the order in which you add them. When it loses a connection, it tries
-     * the other ones, and those that the service has announced, in a random order. It tries all addresses of a host name, unless you give
-     * it an {@link #httpClient}.
+     * Adds the URL of a node. The client tries the URLs in a random order, so that many clients spread over the nodes. When it loses a
+     * connection, it also tries those that the service has announced. It tries all addresses of a host name, unless you give it an
+     * {@link #httpClient}.
      *
      * @param url a WebSocket URL such as {@code wss://locks.example.com/rtm}; the path defaults to {@code /rtm}
      * @throws IllegalArgumentException if the URL is not valid; the message says why
@@ -65,9 +65,14 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Makes each client try the URLs in a random order from the start, so that many clients spread over the nodes. */
+    /** Makes each client try the URLs in a random order, which is the default. */
     public ClientBuilder shuffleUrls() {
-        shufflesUrls = true;
+        return shuffleUrls(true);
+    }
+
+    /** With false, the client tries the URLs in the order in which you add them, until it loses its first connection. */
+    public ClientBuilder shuffleUrls(boolean shuffles) {
+        shufflesUrls = shuffles;
         return this;
     }
 

@@ -4,11 +4,15 @@ package io.rtmlocks.client;
 import io.rtmlocks.client.Requests.Purpose;
 import io.rtmlocks.client.Requests.Request;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -25,7 +29,7 @@ import java.util.stream.Stream;
  * has not been sent yet             | it is held back by a postponed request, and so is postponed too
  * is irreversible, or follows one   | it also waits for the earlier reply, except that of a waiting acquire
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
- * releases the lock                 | it only waits for a hand-over, an irreversible request or a held-back
+ * releases the lock                 | it only waits for a hand-over, an irreversible request or a postponed
  *                                   |   write; AcquireCall and Renewal undo an acquire that it overtakes
  * is a write that the lock guards   | it waits for an irreversible request or a postponed acquire
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
@@ -52,6 +56,7 @@ final class LockOrder {
     private final class Place {
         private final Request request;
         private final List<LockRef> locks;
+        private final long number = ++lastNumber;
 
         /** The earlier requests that may take effect after the attempts under the request's current id. */
         private final Set<Place> overtaken = new HashSet<>();
@@ -71,7 +76,7 @@ final class LockOrder {
 
         boolean waitsFor(Place earlier) {
             if (request.operation().equals("releaseLock")) {
-                boolean needsLock = earlier.isStorageCall() ? earlier.isHeldBack : earlier.isRemovalOrRevocation();
+                boolean needsLock = earlier.isStorageCall() ? earlier.isPostponed : earlier.isRemovalOrRevocation();
                 return earlier.request.needsGrantOf(request) || (needsLock && !earlier.followsUnsentAcquire());
             }
             if (request.purpose() == Purpose.KEEPS_LOCK) {
@@ -87,6 +92,13 @@ final class LockOrder {
             }
             boolean needsReply = isIrreversible() || earlier.isIrreversible();
             return earlier.isPostponed || (needsReply && !earlier.request.mayBeQueued());
+        }
+
+        void setHeldBack(boolean isNow) {
+            if (isNow != isHeldBack) {
+                isHeldBack = isNow;
+                queuesOf(this).forEach(queue -> queue.setHeldBack(this));
+            }
         }
 
         private boolean isIrreversible() {
@@ -115,13 +127,30 @@ final class LockOrder {
         }
     }
 
+    /** The pending requests of a lock, or of a channel's storage, oldest first. */
+    private static final class Queue {
+        private static final Comparator<Place> BY_AGE = Comparator.comparingLong(place -> place.number);
+
+        private final NavigableSet<Place> all = new TreeSet<>(BY_AGE);
+
+        /** An index, so that a reply need not visit the requests of a batch that are only waiting to be paced. */
+        private final NavigableSet<Place> heldBack = new TreeSet<>(BY_AGE);
+
+        void setHeldBack(Place place) {
+            if (place.isHeldBack) {
+                heldBack.add(place);
+            } else {
+                heldBack.remove(place);
+            }
+        }
+    }
+
     private final EventLoop loop;
     private final Consumer<Request> transmit;
     private final Consumer<Request> onAwaited;
     private final Map<Request, Place> places = new HashMap<>();
-
-    /** The pending requests of each lock, and of each channel's storage, oldest first. */
-    private final Map<LockRef, List<Place>> queues = new HashMap<>();
+    private final Map<LockRef, Queue> queues = new HashMap<>();
+    private long lastNumber;
 
     /**
      * @param transmit sends a request that was held back
@@ -142,7 +171,7 @@ final class LockOrder {
             Place place = new Place(request, locks);
             places.put(request, place);
             place.locks.forEach(lock ->
-                    queues.computeIfAbsent(lock, key -> new ArrayList<>()).add(place));
+                    queues.computeIfAbsent(lock, key -> new Queue()).all.add(place));
         }
     }
 
@@ -152,10 +181,10 @@ final class LockOrder {
             return;
         }
         place.isPostponed = false;
-        place.isHeldBack = false;
+        place.setHeldBack(false);
         resumeAfter(place);
         for (LockRef lock : place.locks) {
-            queues.computeIfPresent(lock, (key, queue) -> queue.remove(place) && queue.isEmpty() ? null : queue);
+            queues.computeIfPresent(lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);
         }
     }
 
@@ -167,7 +196,7 @@ final class LockOrder {
         }
         List<Place> awaited = before(place).filter(place::waitsFor).toList();
         awaited.forEach(earlier -> onAwaited.accept(earlier.request));
-        place.isHeldBack = !awaited.isEmpty();
+        place.setHeldBack(!awaited.isEmpty());
         place.isPostponed |= place.isHeldBack;
         return place.isHeldBack;
     }
@@ -179,7 +208,7 @@ final class LockOrder {
             return false;
         }
         boolean outlastsSession = place.isStorageCall() || request.operation().equals("setLock");
-        return place.isIrreversible() || (place.isHeldBack && outlastsSession);
+        return place.isIrreversible() || (place.isPostponed && !place.wasRefused && outlastsSession);
     }
 
     void onSent(Request request) {
@@ -195,7 +224,7 @@ final class LockOrder {
         Place place = places.get(request);
         if (place != null) {
             place.isPostponed = true;
-            place.isHeldBack = false;
+            place.setHeldBack(false);
         }
     }
 
@@ -252,7 +281,7 @@ final class LockOrder {
 
     /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
-        List<Place> heldBack = after(place).filter(later -> later.isHeldBack).toList();
+        List<Place> heldBack = queuesOf(place).flatMap(queue -> queue.heldBack.tailSet(place, false).stream()).toList();
         if (!heldBack.isEmpty()) {
             loop.execute(() -> heldBack.stream()
                     .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))
@@ -261,14 +290,14 @@ final class LockOrder {
     }
 
     private Stream<Place> before(Place place) {
-        return queuesOf(place).flatMap(queue -> queue.stream().takeWhile(other -> !other.equals(place)));
+        return queuesOf(place).flatMap(queue -> queue.all.headSet(place, false).stream());
     }
 
     private Stream<Place> after(Place place) {
-        return queuesOf(place).flatMap(queue -> queue.stream().skip(queue.indexOf(place) + 1L));
+        return queuesOf(place).flatMap(queue -> queue.all.tailSet(place, false).stream());
     }
 
-    private Stream<List<Place>> queuesOf(Place place) {
-        return place.locks.stream().map(lock -> queues.getOrDefault(lock, List.of()));
+    private Stream<Queue> queuesOf(Place place) {
+        return place.locks.stream().map(queues::get).filter(Objects::nonNull);
     }
 }

@@ -56,6 +56,10 @@ final class LockTurns {
     private final SessionLocks locks;
     private final Requests requests;
     private final Set<AcquireCall> waiting = new LinkedHashSet<>();
+
+    /** Those of the {@link #waiting} calls that want several locks. */
+    private final Set<AcquireCall> waitingLists = new LinkedHashSet<>();
+
     private State state = State.FREE;
 
     /** The call that is acquiring the lock; null if there is none, or once the call has returned its grant. */
@@ -190,6 +194,22 @@ final class LockTurns {
         return waiting;
     }
 
+    Set<AcquireCall> waitingLists() {
+        return waitingLists;
+    }
+
+    void enqueue(AcquireCall call) {
+        waiting.add(call);
+        if (call.turns().size() > 1) {
+            waitingLists.add(call);
+        }
+    }
+
+    private boolean dequeue(AcquireCall call) {
+        waitingLists.remove(call);
+        return waiting.remove(call);
+    }
+
     void moveToFront(AcquireCall call) {
         List<AcquireCall> all = List.copyOf(waiting);
         waiting.clear();
@@ -209,7 +229,7 @@ final class LockTurns {
     }
 
     void reserveFor(AcquireCall call) {
-        waiting.remove(call);
+        dequeue(call);
         state = State.RESERVED;
         current = call;
         userArrival = call.place().arrival();
@@ -217,7 +237,7 @@ final class LockTurns {
 
     /** Removes a call that is waiting for the lock or acquiring it, so that the next call can proceed. */
     void leave(AcquireCall call) {
-        if (waiting.remove(call)) {
+        if (dequeue(call)) {
             advance();
         } else if (call.equals(current)) {
             free();
@@ -227,9 +247,14 @@ final class LockTurns {
     private void free() {
         state = State.FREE;
         current = null;
-        grant = null;
+        setGrant(null);
         endOfWork.complete(null);
         advance();
+    }
+
+    private void setGrant(@Nullable Grant present) {
+        grant = present;
+        locks.setGranted(this, present != null);
     }
 
     private void advance() {
@@ -245,7 +270,7 @@ final class LockTurns {
     /** Records the grant for the current call. Returns whether it can go to the caller without a confirmation from the shard. */
     boolean onGranted(Validity validity, AcquireOptions options) {
         state = State.GRANTED;
-        grant = new Grant(locks, this, validity, options);
+        setGrant(new Grant(locks, this, validity, options));
         if (validity.fencingToken() <= lostToken) {
             validity.end(latestLoss);
             return true;
@@ -262,7 +287,7 @@ final class LockTurns {
         if (granted.token() <= lostToken) {
             free();
         } else {
-            locks.checkValidities();
+            locks.checkValidity(this);
         }
         return granted;
     }
@@ -290,7 +315,7 @@ final class LockTurns {
     /** Handles {@code LOCK_ENDING} and {@code LOCK_KEPT}. They are stored under one key, because each supersedes the other. */
     private void onEndEvent(Frame event) {
         onOwnerEvent("LOCK_ENDING", event);
-        locks.checkValidities();
+        locks.checkValidity(this);
         var unused = refineEnd();
     }
 
@@ -396,7 +421,7 @@ final class LockTurns {
     /** Ends the grant. The next call gets its turn when the request that frees the lock has been answered. */
     private CompletableFuture<Void> giveUp(Grant ended, Supplier<CompletableFuture<Void>> request) {
         ended.validity().end(Validity.Loss.RELEASED);
-        grant = null;
+        setGrant(null);
         state = State.RELEASING;
         CompletableFuture<Void> freed = request.get().whenComplete((nothing, failure) -> free());
         endOfWork.complete(null);

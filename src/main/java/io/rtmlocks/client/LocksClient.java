@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Rate limit</h2>
  *
- * <p>By default, the service lets a client acquire 1,000 locks in a burst, and then 10 per second. The client queues faster requests, and
- * logs a warning if that goes on for 10 seconds. Releases and renewals do not wait in that queue. If your program needs more, raise
- * {@code limits.acquirePerSecond} on the nodes, or use several clients.
+ * <p>By default, the service lets a client acquire 1,000 locks in a burst, and then 10 per second. The client queues faster requests,
+ * however many, and logs a warning if that goes on for 10 seconds. Their timeouts include that wait. Releases and renewals do not wait in
+ * that queue. If your program needs more, raise {@code limits.acquirePerSecond} on the nodes, or use several clients.
  *
  * <p>Calls that change the same lock take effect in their order, even if you do not wait for their futures. While one is queued or retried,
  * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it. Removing a lock fails this

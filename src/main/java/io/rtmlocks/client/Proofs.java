@@ -45,9 +45,7 @@ final class Proofs {
                 return pending.done;
             }
         }
-        long validities = locks.locksIn(channel).stream()
-                .filter(each -> each.validity().isPresent())
-                .count();
+        long validities = locks.grantedIn(channel).limit(SINGLE_QUERIES_MAX + 1L).count();
         return query(validities > SINGLE_QUERIES_MAX ? channel : lock);
     }
 
@@ -60,7 +58,7 @@ final class Proofs {
         CompletableFuture<Void> done = request.thenAccept(
                         reply -> locksOf(subject).forEach(each -> compare(each, request, reply)))
                 .exceptionallyCompose(failure -> confirmByTickets(subject))
-                .whenComplete((nothing, failure) -> locks.checkValidities());
+                .whenComplete((nothing, failure) -> locksOf(subject).forEach(locks::checkValidity));
         Query query = new Query(request, done);
         queries.put(subject, query);
         var unused = done.whenComplete((nothing, failure) -> queries.remove(subject, query));
@@ -68,8 +66,7 @@ final class Proofs {
     }
 
     private Stream<LockTurns> locksOf(LockRef subject) {
-        return locks.locksIn(subject.ofChannel()).stream()
-                .filter(each -> subject.lockName().isEmpty() || each.lock().equals(subject));
+        return subject.lockName().isEmpty() ? locks.grantedIn(subject).toList().stream() : locks.find(subject).stream();
     }
 
     /** Updates a lock's validity from a {@code getLock} reply. A shared lock has several owners, so ours is found by its token. */

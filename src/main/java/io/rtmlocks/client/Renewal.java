@@ -41,7 +41,7 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
                 locks.requests().startWithoutTimeout(Requests.Purpose.KEEPS_LOCK, "acquireLock", fields);
         turns.onAcquiring(request);
         grant.validity().latestEnd().onRenewing(request, terms.maxHoldMillis());
-        locks.checkValidities();
+        locks.checkValidity(turns);
         return request.thenCompose(reply -> onGranted(request, reply))
                 .exceptionallyCompose(failure -> onRefused(request, failure));
     }
@@ -64,7 +64,7 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
         validity.setKeptMillis(reply.number("keptMs"));
         boolean areTimesRenewed = !terms.haveTimes()
                 || !(reply.flag("wanted") || validity.latestEnd().isDeadline());
-        locks.checkValidities();
+        locks.checkValidity(turns);
         return turns.refineEnd().handle((nothing, failure) -> areTimesRenewed && validity.leftMillis() > 0);
     }
 

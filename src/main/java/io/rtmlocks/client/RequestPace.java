@@ -2,13 +2,15 @@
 package io.rtmlocks.client;
 
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Paces requests to match the service's rate limit. It is inactive until the service refuses a request because of that limit. From then on,
- * requests are queued here and sent one at a time. Each refusal lengthens the pause between them, and each other reply shortens it a
- * little.
+ * Paces requests to match the service's rate limit. It is inactive until the service refuses a request because of that limit, and
+ * requests only wait here for room in the {@link SendWindow}. From then on, they are sent one at a time. Each refusal lengthens the pause
+ * between them, and each other reply shortens it a little.
  *
  * <p>A request that keeps or frees a lock does not wait behind that backlog. If the service refuses even one of those urgent requests, it
  * goes into a second queue, as do further requests that keep a lock. The two queues alternate, so that a program that renews in a tight
@@ -42,6 +44,9 @@ final class RequestPace {
     private final Predicate<Requests.Request> send;
     private final TreeMap<Long, Requests.Request> waiting = new TreeMap<>();
     private final TreeMap<Long, Requests.Request> urgent = new TreeMap<>();
+    private final SendWindow window;
+    private final RefusalRun refusals;
+    private boolean isFillDue;
     private long urgentPacedUntilMillis = Long.MIN_VALUE;
     private boolean wasUrgent;
     private boolean isActive;
@@ -56,8 +61,12 @@ final class RequestPace {
     /**
      * @param limit the setting of the service that limits these requests
      * @param send sends a request now, and returns false if it need not or cannot be sent any more
+     * @param ping sends a ping that is not repeated
+     * @param refusals is shared by all requests of the client
      */
-    RequestPace(EventLoop loop, String limit, Predicate<Requests.Request> send) {
+    RequestPace(EventLoop loop, String limit, Predicate<Requests.Request> send, Supplier<CompletableFuture<?>> ping, RefusalRun refusals) {
+        this.window = new SendWindow(loop, ping, this::fillWindowSoon);
+        this.refusals = refusals;
         this.loop = loop;
         this.limit = limit;
         this.send = send;
@@ -65,17 +74,64 @@ final class RequestPace {
 
     /** Queues the request if it has to be paced, and returns whether it did. If not, the caller sends the request itself. */
     boolean holdsBack(Requests.Request request) {
-        boolean waits = isActive
-                && switch (request.purpose()) {
-                    case WORK -> true;
-                    case KEEPS_LOCK -> !urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis;
+        window.remove(request);
+        boolean waits = switch (request.purpose()) {
+                    case WORK -> isActive || !waiting.isEmpty() || window.isFull() || breakMillis() > 0;
+                    case KEEPS_LOCK -> isActive && (!urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis);
                     case FREES_LOCK -> false;
                 };
         if (waits) {
             enqueue(request);
             endRest(0);
+            fillWindowSoon();
         }
         return waits;
+    }
+
+    private long breakMillis() {
+        return refusals.breakMillis(loop.nowMillis());
+    }
+
+    void onSent(Requests.Request request) {
+        if (!isActive && request.purpose() == Requests.Purpose.WORK) {
+            window.add(request);
+        }
+    }
+
+    /** The request will not be sent again. One that waits for a retry keeps its room in the window until then. */
+    void onEnded(Requests.Request request) {
+        window.remove(request);
+    }
+
+    /** Comes before all pending requests are offered again. */
+    void onConnected() {
+        window.clear();
+        if (!isActive) {
+            waiting.clear();
+        }
+    }
+
+    private void fillWindowSoon() {
+        if (!isActive && !isFillDue && !waiting.isEmpty()) {
+            isFillDue = true;
+            if (breakMillis() > 0) {
+                loop.schedule(breakMillis(), this::fillWindow);
+            } else {
+                loop.execute(this::fillWindow);
+            }
+        }
+    }
+
+    private void fillWindow() {
+        while (!isActive && !waiting.isEmpty() && !window.isFull() && breakMillis() == 0) {
+            var unused = send.test(waiting.pollFirstEntry().getValue());
+        }
+        isFillDue = false;
+        if (!window.isFull()) {
+            fillWindowSoon();
+        } else if (!isActive && !waiting.isEmpty()) {
+            window.probeIfStuck();
+        }
     }
 
     private void endRest(long delayMillis) {
@@ -103,6 +159,7 @@ final class RequestPace {
 
     /** Queues a request that exceeded the rate limit for a retry, and slows down. */
     void onRefused(Requests.Request request) {
+        window.remove(request);
         enqueue(request);
         endRest((long) pauseMillis);
         long now = loop.nowMillis();
@@ -126,9 +183,13 @@ final class RequestPace {
     }
 
     private void sendNext() {
+        if (urgent.isEmpty() && breakMillis() > 0) {
+            loop.schedule((long) pauseMillis, this::sendNext);
+            return;
+        }
         boolean isSent = false;
         while (!isSent && !(waiting.isEmpty() && urgent.isEmpty())) {
-            wasUrgent = !urgent.isEmpty() && (!wasUrgent || waiting.isEmpty());
+            wasUrgent = !urgent.isEmpty() && (!wasUrgent || waiting.isEmpty() || breakMillis() > 0);
             isSent = send.test((wasUrgent ? urgent : waiting).pollFirstEntry().getValue());
         }
         long now = loop.nowMillis();

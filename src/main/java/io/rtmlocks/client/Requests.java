@@ -189,6 +189,8 @@ final class Requests {
     private final Connection connection;
     private final RequestPace acquirePace;
     private final RequestPace otherPace;
+    private final RequestPace storagePace;
+    private final RefusalRun refusals = new RefusalRun();
     private final LockOrder order;
     private final long timeoutMillis;
     private final Consumer<LocksException> retryListener;
@@ -207,10 +209,15 @@ final class Requests {
         this.retryListener = retryListener;
         this.scheduler = scheduler;
         this.connection = connection;
-        this.acquirePace = new RequestPace(scheduler.loop(), "limits.acquirePerSecond", this::send);
-        this.otherPace = new RequestPace(scheduler.loop(), "limits.opsPerSecond", this::send);
+        this.acquirePace = newPace("limits.acquirePerSecond");
+        this.otherPace = newPace("limits.opsPerSecond");
+        this.storagePace = newPace("limits.workPerSecond");
         this.order = new LockOrder(scheduler.loop(), this::transmit, this::onAwaited);
         this.timeoutMillis = timeoutMillis;
+    }
+
+    private RequestPace newPace(String limit) {
+        return new RequestPace(scheduler.loop(), limit, this::send, () -> startWithoutRetry("ping", Map.of()), refusals);
     }
 
     boolean isLoginPartial() {
@@ -315,6 +322,9 @@ final class Requests {
         if (request.operation.equals("acquireLock")) {
             return acquirePace;
         }
+        if (request.isStorageCall()) {
+            return storagePace;
+        }
         return LIMITED.contains(request.operation) ? otherPace : null;
     }
 
@@ -342,6 +352,10 @@ final class Requests {
             request.sendNumber = ++sendCount;
         }
         order.onSent(request);
+        RequestPace pace = paceOf(request);
+        if (pace != null) {
+            pace.onSent(request);
+        }
         request.afterSend.run();
         return true;
     }
@@ -405,10 +419,14 @@ final class Requests {
         // the request may have taken effect.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
         order.postpone(request);
-        // A rate-limited request normally goes into its pacing queue, which then slows down. The exception is a request
-        // of otherPace that the per-user work limit has refused. That one gets its own retry timer below, because
-        // otherPace also serves releases and confirmations, which the work limit never refuses.
-        if (pace != null && refusal.isRateLimited() && !(pace == otherPace && refusal.isOverAllowance())) {
+        // A rate-limited request normally goes into its pacing queue, which then slows down. The exceptions get their
+        // own retry timer below: a storage call, which has no fixed rate, and a request of otherPace that the per-user
+        // work limit has refused, because otherPace also serves releases and confirmations, which that never refuses.
+        if (refusal.isRateLimited()) {
+            refusals.onRefused(scheduler.loop().nowMillis());
+        }
+        boolean hasOwnTimer = pace == storagePace || (pace == otherPace && refusal.isOverAllowance());
+        if (pace != null && refusal.isRateLimited() && !hasOwnTimer) {
             pace.onRefused(request);
             return;
         }
@@ -469,6 +487,7 @@ final class Requests {
 
     void onConnected() {
         outage = null;
+        List.of(acquirePace, otherPace, storagePace).forEach(RequestPace::onConnected);
         all().stream().filter(request -> !request.isRetried).forEach(this::forget);
         all().forEach(this::transmit);
     }
@@ -508,6 +527,10 @@ final class Requests {
         pending.remove(request);
         byId.remove(request.id);
         order.remove(request);
+        RequestPace pace = paceOf(request);
+        if (pace != null) {
+            pace.onEnded(request);
+        }
     }
 
     private void fail(Request request, String reason) {

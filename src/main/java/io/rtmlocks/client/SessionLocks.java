@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,10 @@ final class SessionLocks {
     private final TurnOrder turnOrder;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
 
+    // Indexes of the locks, so that the cost of a frame does not grow with the calls that are waiting.
+    private final Set<LockTurns> granted = new LinkedHashSet<>();
+    private final Map<LockRef, Integer> lockCountsByChannel = new HashMap<>();
+
     /** When this client replied to each heartbeat of the connection, by its number. */
     private final Map<Long, Long> heartbeatReplies = new LinkedHashMap<>();
 
@@ -58,6 +64,9 @@ final class SessionLocks {
      * heartbeats that report a quorum, and logins that resume the session.
      */
     private long provenMillis = NEVER;
+
+    /** No held grant runs out before this time, at which the timer of {@link #cancelCheck} is due. */
+    private long checkMillis = Long.MAX_VALUE;
 
     private Runnable cancelCheck = () -> {};
     private Consumer<LockRef> unusedListener = lock -> {};
@@ -146,12 +155,24 @@ final class SessionLocks {
     }
 
     LockTurns turnsOf(LockRef lock) {
-        return locks.computeIfAbsent(lock, key -> new LockTurns(key, this));
+        return locks.computeIfAbsent(lock, key -> {
+            lockCountsByChannel.merge(key.ofChannel(), 1, Integer::sum);
+            return new LockTurns(key, this);
+        });
+    }
+
+    void setGranted(LockTurns lock, boolean isGranted) {
+        if (isGranted) {
+            granted.add(lock);
+        } else {
+            granted.remove(lock);
+        }
     }
 
     /** Forgets a lock that no call holds or waits for any more. */
     private void onUnused(LockTurns lock) {
         if (locks.remove(lock.lock(), lock)) {
+            lockCountsByChannel.computeIfPresent(lock.lock().ofChannel(), (key, count) -> count == 1 ? null : count - 1);
             unusedListener.accept(lock.lock());
         }
     }
@@ -160,11 +181,14 @@ final class SessionLocks {
         unusedListener = listener;
     }
 
-    /** The locks of the channel that this client has or waits for. */
-    List<LockTurns> locksIn(LockRef channel) {
-        return locks.values().stream()
-                .filter(each -> each.lock().ofChannel().equals(channel))
-                .toList();
+    /** Whether this client has a lock of the channel, or waits for one. */
+    boolean usesChannel(LockRef channel) {
+        return lockCountsByChannel.containsKey(channel);
+    }
+
+    /** The locks of the channel that the service has granted to this client. */
+    Stream<LockTurns> grantedIn(LockRef channel) {
+        return granted.stream().filter(each -> each.lock().ofChannel().equals(channel));
     }
 
     /** Whether this client has a lock or waits for one. */
@@ -245,7 +269,6 @@ final class SessionLocks {
             heldValidities()
                     .filter(validity -> !isUnreported(validity))
                     .forEach(validity -> validity.onDraining(returnMillis, acknowledgedMillis));
-            scheduleCheck();
         }
         releaseExpired();
         confirmDoubted();
@@ -261,7 +284,7 @@ final class SessionLocks {
         Set<Validity> listed =
                 held.stream().flatMap(grant -> validityOf(grant).stream()).collect(Collectors.toSet());
         listed.stream().filter(validity -> !isUnreported(validity)).forEach(validity -> validity.confirm(provenMillis));
-        for (LockTurns lock : List.copyOf(locks.values())) {
+        for (LockTurns lock : List.copyOf(granted)) {
             lock.validity()
                     .filter(validity -> !listed.contains(validity) && !isUnreported(validity))
                     .ifPresent(validity -> lock.lose(validity.fencingToken(), Validity.Loss.SESSION_LOST));
@@ -276,7 +299,7 @@ final class SessionLocks {
      * <p>While the client is closing, also releases the locks whose work has ended.
      */
     private void releaseExpired() {
-        for (LockTurns lock : List.copyOf(locks.values())) {
+        for (LockTurns lock : List.copyOf(granted)) {
             if (isClosed()) {
                 var unused = lock.close();
             } else if (!lock.isInUse()
@@ -290,7 +313,11 @@ final class SessionLocks {
 
     /** The lock that the frame names, if this client uses it. */
     Optional<LockTurns> find(Frame frame) {
-        return Optional.ofNullable(locks.get(LockRef.of(frame)));
+        return find(LockRef.of(frame));
+    }
+
+    Optional<LockTurns> find(LockRef lock) {
+        return Optional.ofNullable(locks.get(lock));
     }
 
     /** Reports all grants as lost, without releasing them. The service may keep the locks for a while. */
@@ -336,11 +363,11 @@ final class SessionLocks {
     // Validities
 
     private Stream<Validity> validities() {
-        return locks.values().stream().flatMap(lock -> lock.validity().stream());
+        return granted.stream().flatMap(lock -> lock.validity().stream());
     }
 
     private Stream<Validity> heldValidities() {
-        return locks.values().stream().flatMap(lock -> lock.heldValidity().stream());
+        return granted.stream().flatMap(lock -> lock.heldValidity().stream());
     }
 
     /** The earliest time at which a held grant has only half of its ttl left. */
@@ -374,21 +401,33 @@ final class SessionLocks {
                 >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_VALIDITY * validity.validMillis());
     }
 
-    private void scheduleCheck() {
-        heldValidities()
-                .mapToLong(Validity::leftMillis)
-                .filter(millis -> millis > 0)
-                .min()
-                .ifPresent(millis -> {
-                    cancelCheck.run();
-                    cancelCheck = scheduler.loop().schedule(Math.min(CHECK_MILLIS, millis), this::checkValidities);
-                });
+    /** Ends the validities that have run out. */
+    private void checkValidities() {
+        cancelCheck.run();
+        checkMillis = Long.MAX_VALUE;
+        granted.forEach(this::checkValidity);
     }
 
-    /** Ends the validities that have run out. Runs before each frame is handled, so that a late frame cannot revive one. */
-    void checkValidities() {
-        heldValidities().forEach(Validity::endIfOver);
-        scheduleCheck();
+    /** Runs before each frame is handled, so that a late frame cannot revive a validity. */
+    void checkValiditiesIfDue() {
+        if (scheduler.loop().nowMillis() >= checkMillis) {
+            checkValidities();
+        }
+    }
+
+    /** Ends a held grant now or when it runs out. Call this whenever a grant is new, or its end may have moved closer. */
+    void checkValidity(LockTurns lock) {
+        lock.heldValidity().ifPresent(validity -> {
+            long nowMillis = scheduler.loop().nowMillis();
+            long delayMillis = Math.min(CHECK_MILLIS, validity.leftMillis());
+            if (delayMillis == 0) {
+                validity.endIfOver();
+            } else if (nowMillis + delayMillis < checkMillis) {
+                cancelCheck.run();
+                checkMillis = nowMillis + delayMillis;
+                cancelCheck = scheduler.loop().schedule(delayMillis, this::checkValidities);
+            }
+        });
     }
 
     // Queries of the shards
@@ -400,7 +439,7 @@ final class SessionLocks {
     void confirmDoubted() {
         Predicate<Validity> needsProof = validity -> validity.leftMillis() > 0
                 && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
-        for (LockTurns lock : List.copyOf(locks.values())) {
+        for (LockTurns lock : List.copyOf(granted)) {
             if (lock.heldValidity().filter(needsProof).isPresent()) {
                 var unused = confirm(lock.lock(), 0);
             }

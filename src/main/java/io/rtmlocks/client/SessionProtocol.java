@@ -150,7 +150,7 @@ final class SessionProtocol {
 
     /** Dispatches a reply or an event from the service. */
     void onFrame(Frame frame) {
-        locks.checkValidities();
+        locks.checkValiditiesIfDue();
         switch (frame.text("event")) {
             case "" -> requests.onReply(frame);
             case "heartbeat" -> onHeartbeat(frame);

@@ -63,7 +63,7 @@ final class TurnOrder {
 
     void add(AcquireCall call) {
         call.place().arrival = ++arrivals;
-        call.turns().forEach(lock -> lock.waiting().add(call));
+        call.turns().forEach(lock -> lock.enqueue(call));
         onChange(call.turns());
     }
 
@@ -132,9 +132,7 @@ final class TurnOrder {
             lock.next().filter(other -> !other.equals(call)).ifPresent(AcquireCall::dropReservation);
             lock.reserveFor(call);
             // Lists that wait for this lock may now be overtaken, so check the queues of their other locks again.
-            lock.waiting().stream()
-                    .filter(other -> other.turns().size() > 1)
-                    .forEach(list -> changed.addAll(list.turns()));
+            lock.waitingLists().forEach(list -> changed.addAll(list.turns()));
         }
         call.acquire();
     }

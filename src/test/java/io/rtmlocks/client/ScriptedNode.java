@@ -82,7 +82,7 @@ final class ScriptedNode implements Transport {
     }
 
     ClientBuilder settings() {
-        return LocksClient.builder("ws://a", "alice").url("ws://b");
+        return LocksClient.builder("ws://a", "alice").url("ws://b").shuffleUrls(false);
     }
 
     /** Retries come after half of their longest delay. */

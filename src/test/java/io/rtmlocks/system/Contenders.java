@@ -70,7 +70,7 @@ final class Contenders implements AutoCloseable {
             return user;
         }
         ClientBuilder builder =
-                LocksClient.builder(urls.get(0), user).token(token).sslContext(tls);
+                LocksClient.builder(urls.get(0), user).shuffleUrls(false).token(token).sslContext(tls);
         urls.stream().skip(1).forEach(builder::url);
         LocksClient client = builder.connect();
         javaClients.put(user, client);

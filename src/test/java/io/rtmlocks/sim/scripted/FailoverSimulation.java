@@ -94,7 +94,7 @@ final class FailoverSimulation {
         if (random.nextBoolean()) {
             client = clients.open(name, LocksClient.builder("ws://balancer", name), new Balancer());
         } else {
-            ClientBuilder builder = LocksClient.builder("ws://n" + first, name);
+            ClientBuilder builder = LocksClient.builder("ws://n" + first, name).shuffleUrls(false);
             IntStream.range(1, NODES).forEach(i -> builder.url("ws://n" + (first + i) % NODES));
             client = clients.open(
                     name, builder, url -> Integer.parseInt(url.getHost().substring(1)));

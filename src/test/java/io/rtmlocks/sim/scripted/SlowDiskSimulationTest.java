@@ -44,7 +44,7 @@ class SlowDiskSimulationTest {
             for (int i = 0; i < OWNERS; i++) {
                 String name = "owner" + i;
                 ClientBuilder builder =
-                        LocksClient.builder("ws://n" + i % NODES, name).url("ws://n" + (i + 1) % NODES);
+                        LocksClient.builder("ws://n" + i % NODES, name).shuffleUrls(false).url("ws://n" + (i + 1) % NODES);
                 CompletableFuture<Grant> grant = clients.open(
                                 name,
                                 builder,
