@@ -315,6 +315,13 @@ lock:
   # login token that has expired, so set it to the longest time that your app needs.
   keepMaxSeconds: 86400
 
+# Deletes the locks and the storage of channels that nobody uses any more. Nothing expires while the nodes have different settings here.
+expiry:
+  # Rules of the form CHANNEL=TIME, such as ["lesson-*=30d"], where * stands for any text. A matching channel is deleted once it has had no
+  # owner, waiter, subscriber, read or write for that time, and up to a tenth longer. If several rules match, the longest time applies.
+  # The time starts no earlier than the rule or a restore, and stands still while the service is down.
+  channels: []
+
 # A durable record of who held which lock when, which backends read over HTTP and from which webhooks are sent. While the nodes of a cluster
 # have different settings here, everything that any of them asks for is recorded and kept.
 journal:

@@ -102,6 +102,14 @@ channels:
       ticket: {$ref: "#/components/messages/ticket"}
       removeLock: {$ref: "#/components/messages/removeLock"}
       removed: {$ref: "#/components/messages/removed"}
+      removeChannel: {$ref: "#/components/messages/removeChannel"}
+      channelRemoved: {$ref: "#/components/messages/channelRemoved"}
+      admitWaiter: {$ref: "#/components/messages/admitWaiter"}
+      admitted: {$ref: "#/components/messages/admitted"}
+      moveWaiter: {$ref: "#/components/messages/moveWaiter"}
+      moved: {$ref: "#/components/messages/moved"}
+      dropWaiter: {$ref: "#/components/messages/dropWaiter"}
+      dropped: {$ref: "#/components/messages/dropped"}
       setChannelMetadata: {$ref: "#/components/messages/setChannelMetadata"}
       updateChannelMetadata: {$ref: "#/components/messages/updateChannelMetadata"}
       removeChannelMetadata: {$ref: "#/components/messages/removeChannelMetadata"}
@@ -278,6 +286,34 @@ operations:
     reply:
       channel: {$ref: "#/channels/rtm"}
       messages: [{$ref: "#/channels/rtm/messages/removed"}, {$ref: "#/channels/rtm/messages/failure"}]
+  removeChannel:
+    action: receive
+    channel: {$ref: "#/channels/rtm"}
+    messages: [{$ref: "#/channels/rtm/messages/removeChannel"}]
+    reply:
+      channel: {$ref: "#/channels/rtm"}
+      messages: [{$ref: "#/channels/rtm/messages/channelRemoved"}, {$ref: "#/channels/rtm/messages/failure"}]
+  admitWaiter:
+    action: receive
+    channel: {$ref: "#/channels/rtm"}
+    messages: [{$ref: "#/channels/rtm/messages/admitWaiter"}]
+    reply:
+      channel: {$ref: "#/channels/rtm"}
+      messages: [{$ref: "#/channels/rtm/messages/admitted"}, {$ref: "#/channels/rtm/messages/failure"}]
+  moveWaiter:
+    action: receive
+    channel: {$ref: "#/channels/rtm"}
+    messages: [{$ref: "#/channels/rtm/messages/moveWaiter"}]
+    reply:
+      channel: {$ref: "#/channels/rtm"}
+      messages: [{$ref: "#/channels/rtm/messages/moved"}, {$ref: "#/channels/rtm/messages/failure"}]
+  dropWaiter:
+    action: receive
+    channel: {$ref: "#/channels/rtm"}
+    messages: [{$ref: "#/channels/rtm/messages/dropWaiter"}]
+    reply:
+      channel: {$ref: "#/channels/rtm"}
+      messages: [{$ref: "#/channels/rtm/messages/dropped"}, {$ref: "#/channels/rtm/messages/failure"}]
   commitLock:
     action: receive
     channel: {$ref: "#/channels/rtm"}
@@ -465,6 +501,7 @@ components:
         channel, so it may report a change that never happened. The field is omitted when the service cannot know it. That applies to the
         first grant in a new or forgotten channel (see Seq), and to a lock's first grant after a restore, a loss of state, or an upgrade
         from a release without the field.
+    Moderated: {const: true, description: Present if only an admission grants the lock.}
     NotRenewable: {const: false, description: "Present if the maximum hold time is a deadline, which no owner can restart."}
     Waiter:
       type: object
@@ -496,19 +533,19 @@ components:
         maxHoldSeconds: {type: integer, minimum: 1, description: The maximum hold time of the lock.}
         endsInMs: {type: integer, minimum: 1, description: How much longer the current owner may keep the lock.}
         maxHolders: {type: integer, minimum: 1, description: How many sessions may share the lock.}
+        moderated: {$ref: "#/components/schemas/Moderated"}
         renewable: {$ref: "#/components/schemas/NotRenewable"}
         profile: {$ref: "#/components/schemas/Profile"}
         mode: {const: shared, description: Present if the owners share the lock.}
         holderCount: {type: integer, minimum: 1, description: How many sessions share the lock.}
-        holders: {type: array, maxItems: 101, items: {$ref: "#/components/schemas/Holder"},
-          description: "The first 100 owners, and the requesting session if it is an owner."}
+        holders: {type: array, items: {$ref: "#/components/schemas/Holder"},
+          description: "The first 100 owners, and the requesting session if it is an owner. With `whole`, up to the limit of waiters."}
         note: {$ref: "#/components/schemas/Note"}
         waiters: {$ref: "#/components/schemas/Count"}
         queue:
           type: array
-          maxItems: 100
           items: {$ref: "#/components/schemas/Waiter"}
-          description: The first waiters, if the request had `withQueue`.
+          description: The first 100 waiters if the request had `withQueue`, and all with `whole`.
     Packed:
       type: object
       description: |
@@ -655,13 +692,17 @@ components:
             TOO_MUCH_WORK, TOO_MANY_SESSIONS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,
             PARTLY_OWNED, NOT_WAITING, DEADLINE, TOO_MANY_IN_CHANNEL, INTERNAL_ERROR, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN,
-            GRANTS_PAUSED, COMMITTED, STATE_FULL, SHARE_FULL, KEYS_FULL, TOO_MANY_PLACES, OVERLOADED]
+            GRANTS_PAUSED, COMMITTED, STATE_FULL, SHARE_FULL, KEYS_FULL, TOO_MANY_PLACES, OVERLOADED, CHANNEL_REMOVED, DROPPED,
+            NOT_ADMITTED, MODERATED, NOT_MODERATED]
         owner: {$ref: "#/components/schemas/UserIdOrNobody"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         waiters: {$ref: "#/components/schemas/Count"}
         profile: {$ref: "#/components/schemas/Profile"}
         key: {type: string}
         maxHolders: {type: integer, minimum: 1, description: "With the cause REMOVED, the limit that the lock had."}
+        moderated: {const: true, description: Present with the cause REMOVED if the lock was moderated.}
+        droppedBy: {type: string, description: "With the cause DROPPED, the user who has dropped the wait."}
+        reason: {type: string, description: "With the cause DROPPED, the reason if one was given."}
 
   messages:
     login:
@@ -989,6 +1030,9 @@ components:
             description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
           temporary: {type: boolean, default: false,
             description: "If true, a new lock is temporary, and an existing one does not become permanent."}
+          moderated: {type: boolean,
+            description: "If true, a new lock is moderated: only `admitWaiter` grants it. The request fails with -14004 if an existing lock
+            differs from this value."}
         # end of generated part
       examples:
         - name: setLock
@@ -1495,6 +1539,8 @@ components:
           withQueue: {type: boolean, default: false, description: "If true, each lock also has a `queue` with its first 100 waiters."}
           only: {allOf: [{$ref: "#/components/schemas/Name"}],
             description: "Lists only this lock. The list is empty if the lock does not exist."}
+          whole: {type: boolean, default: false,
+            description: "If true, the one lock lists all its waiters and owners, with their profiles."}
         # end of generated part
       examples:
         - name: getLock
@@ -1637,6 +1683,147 @@ components:
       examples:
         - name: removed
           payload: {id: 9, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
+    removeChannel:
+      summary: Ends all grants and waits of a channel, and deletes its locks and its storage.
+      payload:
+        type: object
+        # generated from RequestFields: removeChannel
+        required: [id, op, channel]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          op: {const: removeChannel}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+        # end of generated part
+      examples:
+        - name: removeChannel
+          payload: {id: 30, op: removeChannel, channel: room}
+    channelRemoved:
+      summary: The channel is empty. The counts are 0 if it was empty before.
+      payload:
+        type: object
+        required: [id, errorCode, timestamp, channel, channelType, removedLocks, removedKeys]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          errorCode: {$ref: "#/components/schemas/Success"}
+          timestamp: {$ref: "#/components/schemas/UtcMillis"}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelType"}
+          removedLocks: {$ref: "#/components/schemas/Count"}
+          removedKeys: {$ref: "#/components/schemas/Count"}
+      examples:
+        - name: channelRemoved
+          payload: {id: 30, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, removedLocks: 2, removedKeys: 0}
+    admitWaiter:
+      summary: Grants a moderated lock to one online session of a waiting user.
+      payload:
+        type: object
+        # generated from RequestFields: admitWaiter
+        required: [id, op, channel, lockName, userId]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          op: {const: admitWaiter}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The waiting user."}
+        # end of generated part
+      examples:
+        - name: admitWaiter
+          payload: {id: 20, op: admitWaiter, channel: room, lockName: stage, userId: bob}
+    admitted:
+      summary: The user owns the lock, through this request or an earlier one.
+      payload:
+        type: object
+        required: [id, errorCode, timestamp, channel, channelType, lockName, owner, fencingToken]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          errorCode: {$ref: "#/components/schemas/Success"}
+          timestamp: {$ref: "#/components/schemas/UtcMillis"}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelType"}
+          lockName: {$ref: "#/components/schemas/Name"}
+          owner: {$ref: "#/components/schemas/Name"}
+          fencingToken: {$ref: "#/components/schemas/FencingToken"}
+      examples:
+        - name: admitted
+          payload: {id: 20, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: stage, owner: bob,
+            fencingToken: 1806438400000000}
+    moveWaiter:
+      summary: Gives a user another position in the queue of a moderated lock.
+      payload:
+        type: object
+        # generated from RequestFields: moveWaiter
+        required: [id, op, channel, lockName, userId, position]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          op: {const: moveWaiter}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The waiting user."}
+          position: {type: integer, minimum: 1, maximum: 1000000,
+            description: "The new position among the users who wait and do not own the lock. 1 is first, and a position past the end is
+            last."}
+        # end of generated part
+      examples:
+        - name: moveWaiter
+          payload: {id: 21, op: moveWaiter, channel: room, lockName: stage, userId: carol, position: 1}
+    moved:
+      summary: The user has this position now.
+      payload:
+        type: object
+        required: [id, errorCode, timestamp, channel, channelType, lockName, position]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          errorCode: {$ref: "#/components/schemas/Success"}
+          timestamp: {$ref: "#/components/schemas/UtcMillis"}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelType"}
+          lockName: {$ref: "#/components/schemas/Name"}
+          position: {type: integer, minimum: 1}
+      examples:
+        - name: moved
+          payload: {id: 21, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: stage, position: 1}
+    dropWaiter:
+      summary: Ends the waits of one user for a lock, or those of all users.
+      payload:
+        type: object
+        # generated from RequestFields: dropWaiter
+        required: [id, op, channel, lockName]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          op: {const: dropWaiter}
+          channelType: {enum: [1, 2, MESSAGE, STREAM], default: "MESSAGE",
+            description: "Two channels with the same name and different types are different channels."}
+          channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
+          lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
+          userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The user whose waits end. Give either this or `all`."}
+          all: {type: boolean, default: false, description: "If true, the waits of all users end."}
+          reason: {type: string, maxLength: 200, description: "A reason that is passed on to the waiters."}
+        # end of generated part
+      examples:
+        - name: dropWaiter
+          payload: {id: 22, op: dropWaiter, channel: room, lockName: stage, userId: carol, reason: time is up}
+    dropped:
+      summary: This many waits have ended.
+      payload:
+        type: object
+        required: [id, errorCode, timestamp, channel, channelType, lockName, dropped]
+        properties:
+          id: {$ref: "#/components/schemas/RequestId"}
+          errorCode: {$ref: "#/components/schemas/Success"}
+          timestamp: {$ref: "#/components/schemas/UtcMillis"}
+          channel: {$ref: "#/components/schemas/Name"}
+          channelType: {$ref: "#/components/schemas/ChannelType"}
+          lockName: {$ref: "#/components/schemas/Name"}
+          dropped: {$ref: "#/components/schemas/Count"}
+      examples:
+        - name: dropped
+          payload: {id: 22, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: stage, dropped: 1}
     setChannelMetadata:
       summary: Writes to the storage of a channel.
       description: |
@@ -1924,7 +2111,8 @@ components:
             RTMCancelAcquireOperation, RTMReleaseLockOperation, RTMRevokeLockOperation, RTMGetLockOperation,
             RTMRemoveLockOperation, RTMSetChannelMetadataOperation, RTMUpdateChannelMetadataOperation,
             RTMRemoveChannelMetadataOperation, RTMGetChannelMetadataOperation, RTMGetTicketOperation, RTMAskForLockOperation,
-            RTMChangeWaitOperation, RTMCommitLockOperation, RTMOperation]}
+            RTMChangeWaitOperation, RTMCommitLockOperation, RTMRemoveChannelOperation, RTMAdmitWaiterOperation,
+            RTMMoveWaiterOperation, RTMDropWaiterOperation, RTMOperation]}
           reason: {type: string, minLength: 1, description: An explanation for people.}
           channel: {type: string}
           channelType: {$ref: "#/components/schemas/ChannelType"}
@@ -1984,6 +2172,31 @@ components:
           payload: {id: 8, errorCode: -14008, timestamp: 1764100000000, operation: RTMAcquireOperation,
             reason: "the lock was removed by 'bob'", channel: room, channelType: MESSAGE, lockName: seat-12,
             detail: {cause: REMOVED}, retryable: false}
+        - name: notAdmitted
+          summary: The lock is moderated, and the request does not wait.
+          payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
+            reason: "the lock is moderated: use 'retry' to wait for an admission", channel: room, channelType: MESSAGE, lockName: stage,
+            detail: {cause: NOT_ADMITTED, owner: "", since: 0, waiters: 0}, retryable: false}
+        - name: moderated
+          summary: A moderated lock cannot be part of a list.
+          payload: {id: 3, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
+            reason: "the lock is moderated: ask for it with 'lockName', not in a list", channel: room, channelType: MESSAGE, lockName: stage,
+            detail: {cause: MODERATED, owner: "", since: 0, waiters: 0}, retryable: false}
+        - name: notModerated
+          summary: An existing lock cannot become moderated.
+          payload: {id: 4, errorCode: -14004, timestamp: 1764100000000, operation: RTMSetLockOperation,
+            reason: "the lock 'seat-12' exists and is not moderated: remove it first", channel: room, channelType: MESSAGE, lockName: seat-12,
+            detail: {cause: NOT_MODERATED}, retryable: false}
+        - name: waitDropped
+          summary: A host has dropped the wait.
+          payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
+            reason: "'alice' has dropped you from the queue", channel: room, channelType: MESSAGE, lockName: stage,
+            detail: {cause: DROPPED, droppedBy: alice, reason: time is up}, retryable: false}
+        - name: waitChannelRemoved
+          summary: The channel was removed while the client was waiting.
+          payload: {id: 3, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
+            reason: "the channel was removed by 'alice'", channel: room, channelType: MESSAGE, lockName: stage,
+            detail: {cause: CHANNEL_REMOVED}, retryable: false}
         - name: alreadyWaiting
           summary: The session is already waiting for this lock.
           payload: {id: 14, errorCode: -14003, timestamp: 1764100000000, operation: RTMAcquireOperation,
@@ -2240,6 +2453,7 @@ components:
           expiresInMs: {type: integer, minimum: 1, description: "No session holds the lock, but it is kept for its owner for this long."}
           maxHoldSeconds: {type: integer, minimum: 1, description: In SET events. Omitted if there is no limit.}
           maxHolders: {type: integer, minimum: 1, description: In SET events. Omitted if there is no limit.}
+          moderated: {$ref: "#/components/schemas/Moderated"}
           renewable: {$ref: "#/components/schemas/NotRenewable"}
           profile: {$ref: "#/components/schemas/Profile"}
           revokedBy: {type: string, description: "Who revoked the lock, in RELEASED events with the cause REVOKED."}
@@ -2373,10 +2587,11 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          cause: {enum: [REVOKED, OFFLINE, REMOVED, MAX_HOLD, DEADLINE]}
+          cause: {enum: [REVOKED, OFFLINE, REMOVED, CHANNEL_REMOVED, MAX_HOLD, DEADLINE]}
           revokedBy: {type: string, description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave."}
           reason: {type: string, description: "Why the lock was revoked, if a reason was given."}
           maxHolders: {type: integer, minimum: 1, description: "With the cause REMOVED, the limit that the lock had."}
+          moderated: {$ref: "#/components/schemas/Moderated"}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
         - name: lockLost
@@ -2387,6 +2602,10 @@ components:
           summary: Another user took the lock over.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
             fencingToken: 1806438400000000, cause: REVOKED, revokedBy: bob, reason: it goes to print, timestamp: 1764100000000}
+        - name: lockLostWithChannel
+          summary: The channel of a moderated lock was removed.
+          payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: stage,
+            fencingToken: 1806438400000000, cause: CHANNEL_REMOVED, moderated: true, timestamp: 1764100000000}
         - name: lockEnded
           summary: The maximum hold time has passed.
           payload: {event: session, type: LOCK_LOST, channel: room, channelType: MESSAGE, lockName: seat-12,
@@ -2754,6 +2973,37 @@ x-scenarios:
       - bob asks {"id":4,"op":"getLock","channel":"room","withQueue":true}
       - bob sends {"id":5,"op":"acquireLock","channel":"room","lockName":"seat-12"}
       - bob gets otherMode
+
+  a room with a host:
+    steps:
+      - alice asks {"id":1,"op":"login","userId":"alice"}
+      - alice asks {"id":2,"op":"setLock","channel":"room","lockName":"stage","moderated":true}
+      - alice asks {"id":3,"op":"setLock","channel":"room","lockName":"seat-12"}
+      - alice sends {"id":4,"op":"setLock","channel":"room","lockName":"seat-12","moderated":true}
+      - alice gets notModerated
+      - bob asks {"id":1,"op":"login","userId":"bob"}
+      - bob sends {"id":2,"op":"acquireLock","channel":"room","lockName":"stage"}
+      - bob gets notAdmitted
+      - bob sends {"id":3,"op":"acquireLock","channel":"room","lockNames":["stage"],"retry":true}
+      - bob gets moderated
+      - bob sends {"id":4,"op":"acquireLock","channel":"room","lockName":"stage","retry":true}
+      - bob asks {"id":5,"op":"getLock","channel":"room"}
+      - carol asks {"id":1,"op":"login","userId":"carol"}
+      - carol sends {"id":2,"op":"acquireLock","channel":"room","lockName":"stage","retry":true}
+      - carol asks {"id":5,"op":"getLock","channel":"room","only":"stage","whole":true}
+      - alice sends moveWaiter
+      - alice gets moved
+      - alice sends admitWaiter
+      - alice gets admitted
+      - alice sends dropWaiter
+      - alice gets dropped
+      - carol gets waitDropped
+      - carol sends {"id":3,"op":"acquireLock","channel":"room","lockName":"stage","retry":true}
+      - carol asks {"id":6,"op":"getLock","channel":"room"}
+      - alice sends removeChannel
+      - alice gets channelRemoved
+      - bob gets lockLostWithChannel
+      - carol gets waitChannelRemoved
 
   several locks at once:
     steps:

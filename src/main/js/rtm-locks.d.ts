@@ -364,7 +364,10 @@ export interface SetLockOptions {
   maxHolders?: number;
   /** If true, a new lock is temporary, and an existing one does not become permanent. Defaults to `false`. */
   temporary?: boolean;
-  /** If true, only `admitWaiter` grants the lock. An existing lock cannot be changed in this respect. */
+  /**
+   * If true, a new lock is moderated: only `admitWaiter` grants it. The request fails with -14004 if an existing lock differs from this
+   * value.
+   */
   moderated?: boolean;
   // end of generated part
   /**

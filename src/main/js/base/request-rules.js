@@ -436,9 +436,10 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("channelType", channelType, "MESSAGE"),
     required("channel", name(-10008)),
     required("lockName", name(-14005)),
+    optional("userId", name(-10014)),
     optional("all", flag, false),
     when([set("userId"), set("all", false)], refuse("'userId' and 'all' cannot be used together")),
-    when([unset("all", false)], required("userId", name(-10014))),
+    when([unset("userId"), unset("all", false)], refuse("name the waiter in 'userId', or set 'all'")),
     optional("reason", text(200)),
   ],
   // end of generated part

@@ -125,6 +125,7 @@ security:
 tags:
   - {name: leases, description: Holds that need no connection.}
   - {name: locks, description: The locks of a channel.}
+  - {name: queue, description: The waiters of a lock.}
   - {name: journal, description: Who has held the locks of a channel.}
   - {name: storage, description: The storage of a channel.}
   - {name: users, description: The users of the service.}
@@ -328,6 +329,8 @@ paths:
         # generated from RequestFields: GET_LOCK query
         - {name: withQueue, in: query, schema: {type: boolean},
           description: "If true, each lock also has a `queue` with its first 100 waiters. The default is false."}
+        - {name: whole, in: query, schema: {type: boolean},
+          description: "If true, the one lock lists all its waiters and owners, with their profiles. The default is false."}
         # end of generated part
       responses:
         "200":
@@ -415,6 +418,103 @@ paths:
                 owner: alice
         "404": {$ref: "#/components/responses/NoSuchLock"}
         "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/channels/{channel}/locks/{lockName}/admit:
+    parameters:
+      - $ref: "#/components/parameters/channel"
+      - $ref: "#/components/parameters/lockName"
+      - $ref: "#/components/parameters/channelType"
+    post:
+      operationId: admitWaiter
+      tags: [queue]
+      summary: Grants a moderated lock to one online session of a waiting user.
+      description: Needs the right `revoke`. The causes of a conflict are NOT_MODERATED, NOT_WAITING, and BUSY if no seat is free.
+      parameters:
+        - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Admission"}}}
+      responses:
+        "200":
+          description: The user owns the lock, through this request or an earlier one.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Admitted"}
+              example: {channel: room, channelType: MESSAGE, lockName: stage, owner: bob, fencingToken: 1815069081600000}
+        "404": {$ref: "#/components/responses/NoSuchLock"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/channels/{channel}/locks/{lockName}/move:
+    parameters:
+      - $ref: "#/components/parameters/channel"
+      - $ref: "#/components/parameters/lockName"
+      - $ref: "#/components/parameters/channelType"
+    post:
+      operationId: moveWaiter
+      tags: [queue]
+      summary: Gives a user another position in the queue of a moderated lock.
+      description: Needs the right `revoke`. The causes of a conflict are NOT_MODERATED and NOT_WAITING.
+      parameters:
+        - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Move"}}}
+      responses:
+        "200":
+          description: The user has this position now.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Moved"}
+              example: {channel: room, channelType: MESSAGE, lockName: stage, position: 1}
+        "404": {$ref: "#/components/responses/NoSuchLock"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/channels/{channel}/locks/{lockName}/drop:
+    parameters:
+      - $ref: "#/components/parameters/channel"
+      - $ref: "#/components/parameters/lockName"
+      - $ref: "#/components/parameters/channelType"
+    post:
+      operationId: dropWaiter
+      tags: [queue]
+      summary: Ends the waits of one user for a lock, or those of all users.
+      description: Needs the right `revoke`. The lock need not be moderated.
+      parameters:
+        - $ref: "#/components/parameters/idempotencyKey"
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Drop"}}}
+      responses:
+        "200":
+          description: This many waits have ended.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Dropped"}
+              example: {channel: room, channelType: MESSAGE, lockName: stage, dropped: 1}
+        "404": {$ref: "#/components/responses/NoSuchLock"}
+        default: {$ref: "#/components/responses/Problem"}
+
+  /v1/channels/{channel}:
+    parameters:
+      - $ref: "#/components/parameters/channel"
+      - $ref: "#/components/parameters/channelType"
+    delete:
+      operationId: removeChannel
+      tags: [locks]
+      summary: Ends all grants, leases and waits of a channel, and deletes its locks and its storage.
+      description: Needs the rights `remove` and `storage.write` for the whole channel. The journal stays until it ages out.
+      parameters:
+        - $ref: "#/components/parameters/idempotencyKey"
+      responses:
+        "200":
+          description: The channel is empty. The counts are 0 if it was empty before.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChannelRemoved"}
+              example: {channel: room, channelType: MESSAGE, removedLocks: 2, removedKeys: 5}
         default: {$ref: "#/components/responses/Problem"}
 
   /v1/channels/{channel}/journal:
@@ -795,7 +895,7 @@ components:
         ref: {type: string, description: Chosen by whoever took the lease.}
         from: {type: integer, format: int64}
         until: {type: integer, format: int64, description: Absent while the hold lasts.}
-        cause: {type: string, enum: [RELEASED, COMMITTED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE],
+        cause: {type: string, enum: [RELEASED, COMMITTED, REVOKED, LOGOUT, OFFLINE, REMOVED, CHANNEL_REMOVED, MAX_HOLD, DEADLINE],
           description: "COMMITTED for a commit, otherwise the cause of the lock event. A kept lock whose time passes has OFFLINE."}
         expired: {type: boolean, description: "Whether a time ran out, rather than somebody ending the hold."}
         revokedBy: {type: string, description: Who has revoked the lock or taken it over.}
@@ -820,6 +920,7 @@ components:
         endsInMs: {type: integer, format: int64, description: "The latest end of the grant, such as the deadline of a lease."}
         maxHoldSeconds: {type: integer}
         maxHolders: {type: integer}
+        moderated: {type: boolean}
         renewable: {type: boolean}
         mode: {$ref: "#/components/schemas/Mode"}
         holderCount: {type: integer}
@@ -871,6 +972,9 @@ components:
           description: "If false, the maximum hold time is a deadline that no owner can restart. A new lock is renewable by default."}
         temporary: {type: boolean,
           description: "If true, a new lock is temporary, and an existing one does not become permanent. The default is false."}
+        moderated: {type: boolean,
+          description: "If true, a new lock is moderated: only `admitWaiter` grants it. The request fails with -14004 if an existing lock
+          differs from this value."}
         ifExists: {type: string, enum: [error, keep, update],
           description: "What to do if the lock exists: `\"error\"` fails with -14004, `\"keep\"` leaves the lock as it is, and
           `\"update\"` changes the settings that the request contains. The default is update."}
@@ -901,6 +1005,67 @@ components:
         channelType: {$ref: "#/components/schemas/ChannelType"}
         lockName: {type: string}
         owner: {type: string, description: The user who lost the lock.}
+    Admission:
+      type: object
+      additionalProperties: false
+      # generated from RequestFields: ADMIT_WAITER body
+      required: [userId]
+      properties:
+        userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The waiting user."}
+      # end of generated part
+    Admitted:
+      type: object
+      required: [channel, channelType, lockName, owner, fencingToken]
+      properties:
+        channel: {type: string}
+        channelType: {$ref: "#/components/schemas/ChannelType"}
+        lockName: {type: string}
+        owner: {type: string}
+        fencingToken: {type: integer, format: int64}
+    Move:
+      type: object
+      additionalProperties: false
+      # generated from RequestFields: MOVE_WAITER body
+      required: [userId, position]
+      properties:
+        userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The waiting user."}
+        position: {type: integer, minimum: 1, maximum: 1000000,
+          description: "The new position among the users who wait and do not own the lock. 1 is first, and a position past the end is
+          last."}
+      # end of generated part
+    Moved:
+      type: object
+      required: [channel, channelType, lockName, position]
+      properties:
+        channel: {type: string}
+        channelType: {$ref: "#/components/schemas/ChannelType"}
+        lockName: {type: string}
+        position: {type: integer}
+    Drop:
+      type: object
+      additionalProperties: false
+      # generated from RequestFields: DROP_WAITER body
+      properties:
+        userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The user whose waits end. Give either this or `all`."}
+        all: {type: boolean, description: "If true, the waits of all users end. The default is false."}
+        reason: {type: string, maxLength: 200, description: "A reason that is passed on to the waiters."}
+      # end of generated part
+    Dropped:
+      type: object
+      required: [channel, channelType, lockName, dropped]
+      properties:
+        channel: {type: string}
+        channelType: {$ref: "#/components/schemas/ChannelType"}
+        lockName: {type: string}
+        dropped: {type: integer}
+    ChannelRemoved:
+      type: object
+      required: [channel, channelType, removedLocks, removedKeys]
+      properties:
+        channel: {type: string}
+        channelType: {$ref: "#/components/schemas/ChannelType"}
+        removedLocks: {type: integer}
+        removedKeys: {type: integer}
     Key: {type: string, description: Printable ASCII., minLength: 1, maxLength: 32, pattern: '^[ -~]*$'}
     Change:
       type: object
@@ -1010,5 +1175,9 @@ components:
         since: {type: integer, format: int64}
         waiters: {type: integer}
         profile: {$ref: "#/components/schemas/Profile"}
+        maxHolders: {type: integer, description: The limit of a lock that was removed during the wait.}
+        moderated: {type: boolean, description: Whether a lock that was removed during the wait was moderated.}
+        droppedBy: {type: string, description: The user who has dropped the wait.}
+        reason: {type: string, description: Why the wait was dropped.}
         key: {type: string, description: The key of the storage that stood in the way.}
         id: {type: string, description: The lease that has lost some of its locks and still has others.}

@@ -67,9 +67,9 @@ enum Right {
             case SET_LOCK -> Optional.of(SET);
             case ACQUIRE_LOCK, CANCEL_ACQUIRE, ASK_FOR_LOCK, CHANGE_WAIT, GET_TICKET -> Optional.of(ACQUIRE);
             case RELEASE_LOCK, COMMIT_LOCK -> Optional.of(RELEASE);
-            case REVOKE_LOCK -> Optional.of(REVOKE);
+            case REVOKE_LOCK, ADMIT_WAITER, MOVE_WAITER, DROP_WAITER -> Optional.of(REVOKE);
             case GET_LOCK -> Optional.of(GET);
-            case REMOVE_LOCK -> Optional.of(REMOVE);
+            case REMOVE_LOCK, REMOVE_CHANNEL -> Optional.of(REMOVE);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> Optional.of(STORAGE_WRITE);
             case GET_METADATA -> Optional.of(STORAGE_READ);
         };

@@ -128,7 +128,7 @@ public record Rights(
         if (commit != null && commit.removes()) {
             needed.add(Right.REMOVE);
         }
-        if (commit != null && !commit.items().isEmpty()) {
+        if ((commit != null && !commit.items().isEmpty()) || request instanceof Request.RemoveChannel) {
             needed.add(Right.STORAGE_WRITE);
         }
         if (request.revokes()) {

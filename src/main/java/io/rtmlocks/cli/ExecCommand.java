@@ -467,7 +467,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
 
     private ClientBuilder clientBuilder(List<String> urls, MessageQueue messages) {
         try {
-            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId()).shuffleUrls(false);
+            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId())
+                    .shuffleUrls(false);
             urls.stream().skip(1).forEach(builder::url);
             String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());
             if (first != null && TokenFile.isNamedIn(environment()) && token == null) {

@@ -170,8 +170,8 @@ final class LockOrder {
             request.storageChannel().ifPresent(locks::add);
             Place place = new Place(request, locks);
             places.put(request, place);
-            place.locks.forEach(lock ->
-                    queues.computeIfAbsent(lock, key -> new Queue()).all.add(place));
+            place.locks.forEach(
+                    lock -> queues.computeIfAbsent(lock, key -> new Queue()).all.add(place));
         }
     }
 
@@ -184,7 +184,8 @@ final class LockOrder {
         place.setHeldBack(false);
         resumeAfter(place);
         for (LockRef lock : place.locks) {
-            queues.computeIfPresent(lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);
+            queues.computeIfPresent(
+                    lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);
         }
     }
 
@@ -281,7 +282,9 @@ final class LockOrder {
 
     /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
-        List<Place> heldBack = queuesOf(place).flatMap(queue -> queue.heldBack.tailSet(place, false).stream()).toList();
+        List<Place> heldBack = queuesOf(place)
+                .flatMap(queue -> queue.heldBack.tailSet(place, false).stream())
+                .toList();
         if (!heldBack.isEmpty()) {
             loop.execute(() -> heldBack.stream()
                     .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))

@@ -45,7 +45,8 @@ final class Proofs {
                 return pending.done;
             }
         }
-        long validities = locks.grantedIn(channel).limit(SINGLE_QUERIES_MAX + 1L).count();
+        long validities =
+                locks.grantedIn(channel).limit(SINGLE_QUERIES_MAX + 1L).count();
         return query(validities > SINGLE_QUERIES_MAX ? channel : lock);
     }
 

@@ -64,7 +64,12 @@ final class RequestPace {
      * @param ping sends a ping that is not repeated
      * @param refusals is shared by all requests of the client
      */
-    RequestPace(EventLoop loop, String limit, Predicate<Requests.Request> send, Supplier<CompletableFuture<?>> ping, RefusalRun refusals) {
+    RequestPace(
+            EventLoop loop,
+            String limit,
+            Predicate<Requests.Request> send,
+            Supplier<CompletableFuture<?>> ping,
+            RefusalRun refusals) {
         this.window = new SendWindow(loop, ping, this::fillWindowSoon);
         this.refusals = refusals;
         this.loop = loop;
@@ -76,10 +81,10 @@ final class RequestPace {
     boolean holdsBack(Requests.Request request) {
         window.remove(request);
         boolean waits = switch (request.purpose()) {
-                    case WORK -> isActive || !waiting.isEmpty() || window.isFull() || breakMillis() > 0;
-                    case KEEPS_LOCK -> isActive && (!urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis);
-                    case FREES_LOCK -> false;
-                };
+            case WORK -> isActive || !waiting.isEmpty() || window.isFull() || breakMillis() > 0;
+            case KEEPS_LOCK -> isActive && (!urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis);
+            case FREES_LOCK -> false;
+        };
         if (waits) {
             enqueue(request);
             endRest(0);

@@ -217,7 +217,8 @@ final class Requests {
     }
 
     private RequestPace newPace(String limit) {
-        return new RequestPace(scheduler.loop(), limit, this::send, () -> startWithoutRetry("ping", Map.of()), refusals);
+        return new RequestPace(
+                scheduler.loop(), limit, this::send, () -> startWithoutRetry("ping", Map.of()), refusals);
     }
 
     boolean isLoginPartial() {

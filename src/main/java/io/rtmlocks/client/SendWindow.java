@@ -69,7 +69,8 @@ final class SendWindow {
             if (departures != departuresBefore || queued.isEmpty()) {
                 endProbe(List.of());
             } else {
-                var unused = ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? queued : List.of()));
+                var unused =
+                        ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? queued : List.of()));
             }
         });
     }

@@ -172,7 +172,8 @@ final class SessionLocks {
     /** Forgets a lock that no call holds or waits for any more. */
     private void onUnused(LockTurns lock) {
         if (locks.remove(lock.lock(), lock)) {
-            lockCountsByChannel.computeIfPresent(lock.lock().ofChannel(), (key, count) -> count == 1 ? null : count - 1);
+            lockCountsByChannel.computeIfPresent(
+                    lock.lock().ofChannel(), (key, count) -> count == 1 ? null : count - 1);
             unusedListener.accept(lock.lock());
         }
     }

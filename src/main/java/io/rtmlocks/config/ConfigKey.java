@@ -19,6 +19,7 @@ import static io.rtmlocks.config.ValueRule.oneOf;
 import static io.rtmlocks.config.ValueRule.seconds;
 
 import io.rtmlocks.auth.SignOut;
+import io.rtmlocks.lock.model.ExpirySettings;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.wire.RequestFrame;
@@ -120,6 +121,8 @@ public enum ConfigKey {
     LOCK_TTL_DEFAULT_SECONDS("lock.ttlDefaultSeconds", TableLimits::ttlDefaultSeconds, seconds(1, 86_400)),
     LOCK_KEEP_MAX_SECONDS("lock.keepMaxSeconds", TableLimits::keepSecondsMax, seconds(1, 86_400)),
 
+    EXPIRY_CHANNELS("expiry.channels", "", listOf(ExpiryRules.RULE)),
+
     JOURNAL_CHANNELS("journal.channels", "", listOf(ValueRule.CHANNEL_PATTERN)),
     JOURNAL_LOCKS("journal.locks", "", listOf(ValueRule.LOCK_PATTERN)),
     JOURNAL_KEEP_SECONDS("journal.keepSeconds", "604800", seconds(1, 31_622_400)),
@@ -204,6 +207,8 @@ public enum ConfigKey {
                 settings.put(key.path, key.tableLimit.applyAsLong(limits));
             }
         }
+        ExpirySettings expiry = limits.expiry();
+        settings.put(EXPIRY_CHANNELS.path, (expiry == null ? List.of() : expiry.rules()).toString());
         return settings;
     }
 

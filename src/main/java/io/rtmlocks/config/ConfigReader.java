@@ -138,7 +138,9 @@ record ConfigReader(ResolvedSettings settings) {
         List<Glob> named = ValueRule.splitList(text(ConfigKey.JOURNAL_CHANNELS)).stream()
                 .map(Glob::parse)
                 .toList();
-        List<LockPattern> namedLocks = ValueRule.splitList(text(ConfigKey.JOURNAL_LOCKS)).stream().map(LockPath::pattern).toList();
+        List<LockPattern> namedLocks = ValueRule.splitList(text(ConfigKey.JOURNAL_LOCKS)).stream()
+                .map(LockPath::pattern)
+                .toList();
         List<JournalSettings.Webhook> webhooks = settings.webhooks().filters(named, namedLocks);
         List<LockPattern> locks = Stream.concat(
                         namedLocks.stream(), webhooks.stream().flatMap(webhook -> webhook.locks().stream()))
@@ -156,7 +158,7 @@ record ConfigReader(ResolvedSettings settings) {
                         webhooks,
                         isDefault(ConfigKey.JOURNAL_KEEP_SECONDS),
                         isDefault(ConfigKey.JOURNAL_BYTES_PER_SHARD),
- locks);
+                        locks);
     }
 
     private boolean isDefault(ConfigKey key) {
@@ -180,6 +182,7 @@ record ConfigReader(ResolvedSettings settings) {
                 TableLimits.STANDARD.deadlinesPerTickMax(),
                 null,
                 number(ConfigKey.LIMITS_PLACES_PER_USER),
-                number(ConfigKey.LOCK_KEEP_MAX_SECONDS));
+                number(ConfigKey.LOCK_KEEP_MAX_SECONDS),
+                ExpiryRules.read(text(ConfigKey.EXPIRY_CHANNELS)));
     }
 }

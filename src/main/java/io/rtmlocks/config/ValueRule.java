@@ -75,7 +75,8 @@ public record ValueRule(
     static final ValueRule CHANNEL_PATTERN =
             matching("the name of a channel, in which * stands for any text", "\\P{Cntrl}{1,256}");
     static final ValueRule LOCK_PATTERN = new ValueRule(
-            "CHANNEL/LOCK, in which * stands for any text, and \\/ for a slash inside a name", ValueRule::isLockPattern);
+            "CHANNEL/LOCK, in which * stands for any text, and \\/ for a slash inside a name",
+            ValueRule::isLockPattern);
 
     private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,18}");
     private static final Pattern DURATION = Pattern.compile("([0-9]{1,12}) ?(ms|s|m|h|d)?");

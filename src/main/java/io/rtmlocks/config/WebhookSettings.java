@@ -39,8 +39,8 @@ final class WebhookSettings {
     private static final String EVENTS = "events";
     private static final String BATCH_SIZE = "batchSize";
     private static final int BATCH_SIZE_MAX = 1_000;
-    private static final List<String> FIELDS =
-            List.of(URL, SECRET, SECRET + FILE, AUTHORIZATION, AUTHORIZATION + FILE, CHANNELS, LOCKS, EVENTS, BATCH_SIZE);
+    private static final List<String> FIELDS = List.of(
+            URL, SECRET, SECRET + FILE, AUTHORIZATION, AUTHORIZATION + FILE, CHANNELS, LOCKS, EVENTS, BATCH_SIZE);
     private static final Pattern PATH = Pattern.compile(SECTION + "\\.([a-z][a-z0-9]{0,31})\\.(\\w+)");
     private static final Pattern VARIABLE = Pattern.compile("RTM_WEBHOOKS_([A-Z][A-Z0-9]{0,31})_([A-Z_]+)");
 
@@ -171,7 +171,8 @@ final class WebhookSettings {
             List<LockPattern> ownLocks = list(name, LOCKS, ValueRule.LOCK_PATTERN).stream()
                     .map(LockPath::pattern)
                     .toList();
-            boolean hasOwn = !text(name, CHANNELS).isEmpty() || !text(name, LOCKS).isEmpty();
+            boolean hasOwn =
+                    !text(name, CHANNELS).isEmpty() || !text(name, LOCKS).isEmpty();
             List<String> events = list(name, EVENTS, ValueRule.oneOf(Hold.STARTED, Hold.ENDED));
             require(
                     hasOwn || !journalChannels.isEmpty() || !journalLocks.isEmpty(),
@@ -183,7 +184,7 @@ final class WebhookSettings {
                     hasOwn ? own : journalChannels,
                     events.isEmpty() || events.contains(Hold.STARTED),
                     events.isEmpty() || events.contains(Hold.ENDED),
- hasOwn ? ownLocks : journalLocks));
+                    hasOwn ? ownLocks : journalLocks));
         }
         return filters;
     }

@@ -76,6 +76,8 @@ record EffectHandler(
             }
         } else if (effect instanceof Effect.ChannelEvent published) {
             publish(published.event(), batch.committedNanos());
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            subscriptions.feeds().onRemoved(removed);
         } else if (effect instanceof Effect.ChannelRead answer) {
             subscriptions.feeds().onRead(answer);
         } else if (effect instanceof Effect.SessionsFound found) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A lock "has room" if it is free, or if the request can share it with its owners. {@link TakeOver} and {@link LeaseConversion} have the
- * details of the last two rows.
+ * details of the last two rows. A {@linkplain Moderation moderated} lock counts as busy even if it is free.
  *
  * <p>A request for a list waits in the queues of all its locks. It is granted when it is the first online waiter in every queue and every
  * lock has room. Until then, a free lock of the list is reserved for it. A request joins all its queues in one step, so any two requests
@@ -70,7 +70,7 @@ final class Acquisition {
             int ttlSeconds =
                     context.limits.effectiveTtlSeconds(request.newLock().ttlSeconds());
             lock = new Lock(channel, name, ttlSeconds, true);
-            lock.limits = new LockLimits(0, request.newLock().maxHolders());
+            lock.setLimits(new LockLimits(0, request.newLock().maxHolders()));
             newLocks.add(lock);
         }
         return lock;
@@ -87,8 +87,12 @@ final class Acquisition {
             isOwner |= lock.grantOf(session) != null;
         }
         Rejection overLimit = isOwner ? null : checkLimitsOfUser();
+        Lock moderated = find(lock -> lock.limits.isModerated());
+        Rejection misuse = moderated == null ? null : Moderation.refusalOf(request, moderated, isOwner);
         if (!newLocks.isEmpty() && !request.newLock().create()) {
             reject(newLocks.get(0), Rejection.noSuchLock(newLocks.get(0).name()));
+        } else if (moderated != null && misuse != null) {
+            reject(moderated, misuse);
         } else if (overLimit != null) {
             context.reject(session, overLimit);
         } else if (request.hasList() || setLocks()) {
@@ -140,8 +144,8 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel. An earlier release's request without {@code create} may also turn the temporary locks that it names
-     * into permanent ones, except those that the sender already holds.
+     * Adds the new locks to the channel. An earlier release's request without {@code create} may also turn the temporary locks that it
+     * names into permanent ones, except those that the sender already holds.
      *
      * <p>For a single lock, both steps happen even if the lock is busy. For a list, they happen only when the request is granted or queued.
      *
@@ -203,8 +207,8 @@ final class Acquisition {
     /** Grants the locks or queues the request. A new lock that is not granted stays free, so the countdown to its removal starts. */
     private void grantOrWait() {
         Lock busy = find(lock -> !lock.isAvailable(session, request.terms().isShared(), context) && !isConverted(lock));
-        boolean isAdmitted = busy == null || admitWaiter(busy);
-        if (isAdmitted && (!request.hasList() || setLocks())) {
+        boolean isAccepted = busy == null || mayQueue(busy);
+        if (isAccepted && (!request.hasList() || setLocks())) {
             if (busy == null) {
                 grantAtOnce();
             } else {
@@ -230,7 +234,7 @@ final class Acquisition {
      * @param busy the first requested lock that is not available
      * @return false if the request was rejected
      */
-    private boolean admitWaiter(Lock busy) {
+    private boolean mayQueue(Lock busy) {
         Lock full = find(lock -> lock.queue.size() >= context.limits.waitersPerLockMax());
         Lock crowded = find(lock -> Places.crowdsQueue(lock, session, context.limits));
         if (LeaseConversion.isAskedBy(request, context)) {
@@ -240,7 +244,7 @@ final class Acquisition {
         } else if (request.takesOverAtOnce()) {
             return true;
         } else if (!request.waiting().retry()) {
-            reject(busy, Rejections.busy(busy));
+            reject(busy, Rejections.unavailable(busy));
         } else if (full != null) {
             reject(full, Rejections.queueFull(full));
         } else if (session.usage.waiters + locks.size() > context.limits.waitersPerUserMax()) {

@@ -36,6 +36,7 @@ final class ApplyContext {
     final LockRules rules;
     final Deadline.Queue deadlines;
     final Channels channels;
+    final ChannelUses uses;
     final StateLedger ledger;
     final Sessions sessions;
     final OpenScans openScans;
@@ -62,6 +63,7 @@ final class ApplyContext {
         this.rules = table.rules;
         this.deadlines = table.deadlines;
         this.channels = table.channels;
+        this.uses = table.uses;
         this.ledger = table.ledger;
         this.sessions = table.sessions;
         this.openScans = table.openScans;

@@ -10,6 +10,7 @@ import io.rtmlocks.lock.Snapshot.OwnerState;
 import io.rtmlocks.lock.Snapshot.SessionState;
 import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Moment;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  * a temporary lock without such a grant     | gone
  * event numbers and revisions               | the time in microseconds, which exceeds any that clients have seen
  * which grants a lock has had               | forgotten; new fencing tokens are derived from the clock
+ * the last use of channels and locks        | the time of the restore
  * </pre>
  */
 final class BackupState {
@@ -51,6 +53,7 @@ final class BackupState {
 
     private final Snapshot backup;
     private final long nowMillis;
+    private final long utcMillis;
     private final long firstNumber;
     private final Map<String, List<LockRef>> locksBySession = new HashMap<>();
     private final Set<String> leaseSessions = new HashSet<>();
@@ -60,6 +63,7 @@ final class BackupState {
     BackupState(Snapshot backup, long elapsedMillis, long utcMillis) {
         this.backup = backup;
         this.nowMillis = backup.header().lastMonotonicMillis() + elapsedMillis;
+        this.utcMillis = utcMillis;
         this.lastDeadlineSerial = backup.header().lastDeadlineSerial();
         this.firstNumber = firstNumber(backup, utcMillis);
     }
@@ -100,7 +104,8 @@ final class BackupState {
                 header.blocks(),
                 null,
                 header.journal() == null ? null : header.journal().afterRestore(),
-                header.hasCallRecords());
+                header.hasCallRecords(),
+                header.uses() == null ? null : header.uses().restartedAt(new Moment(utcMillis, nowMillis)));
         return new Snapshot(next, channels, List.copyOf(sessions), backup.journal(), backup.callRecords());
     }
 
@@ -117,7 +122,8 @@ final class BackupState {
                         .map(lock -> restore(lock, new LockRef(channel.key(), lock.name())))
                         .filter(lock -> !lock.isTemporary() || !lock.owners().isEmpty())
                         .toList(),
-                0);
+                0,
+                null);
     }
 
     private LockState restore(LockState lock, LockRef ref) {
@@ -143,7 +149,8 @@ final class BackupState {
                 List.of(),
                 0,
                 null,
-                lock.creator());
+                lock.creator(),
+                0);
     }
 
     private boolean lasts(OwnerState grant) {

@@ -165,8 +165,9 @@ public final class CallRecords {
         if (request instanceof Request.OfLease) {
             return true;
         }
-        boolean freesLock =
-                request.operation() == Operation.REVOKE_LOCK || request.operation() == Operation.REMOVE_LOCK;
+        boolean freesLock = request.operation() == Operation.REVOKE_LOCK
+                || request.operation() == Operation.REMOVE_LOCK
+                || request.operation() == Operation.REMOVE_CHANNEL;
         return freesLock ? hasMarginFor(senderId) : hasRoom(senderId, bytes);
     }
 

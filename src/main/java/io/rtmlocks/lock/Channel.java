@@ -5,6 +5,8 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Profile;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
@@ -47,6 +49,11 @@ final class Channel {
      */
     long removedToken;
 
+    // The last use that the table has recorded, see ChannelUses. The first is 0 for none, and the second is a table
+    // time.
+    private long usedUtcMillis;
+    private long usedMillis;
+
     // What recount() last entered in the memory ledger, so that it can subtract those amounts next time: the user who
     // was charged for the channel's own overhead, and the storage items. Locks are charged separately.
     private @Nullable String countedUser;
@@ -63,6 +70,28 @@ final class Channel {
     /** Whether the channel has neither locks nor storage. */
     boolean isEmpty() {
         return locks.isEmpty() && metadata.items().isEmpty();
+    }
+
+    /** Whether a lock of the channel has an owner or a waiter, or is kept. */
+    boolean isInUse() {
+        return !waitCounts.isEmpty() || locks.values().stream().anyMatch(lock -> !lock.isFree());
+    }
+
+    void markUsed(ApplyContext context) {
+        if (context.knows(FormatVersion.LAST_USE)) {
+            setLastUse(context.moment);
+        }
+    }
+
+    void setLastUse(Moment moment) {
+        usedUtcMillis = moment.utcMillis();
+        usedMillis = totals.clock.toTable(moment.monotonicMillis());
+    }
+
+    /** @return null if the table has recorded no use */
+    @Nullable
+    Moment lastUse() {
+        return usedUtcMillis == 0 ? null : new Moment(usedUtcMillis, totals.clock.toLeader(usedMillis));
     }
 
     void add(Lock lock) {
@@ -200,7 +229,7 @@ final class Channel {
         Predicate<Waiter> isDeadlocked = withQueue ? WaitGraph.stuckIn(this) : waiter -> false;
         for (Lock lock : shown) {
             List<LockView.WaiterView> queue =
-                    withQueue ? lock.queue.views(LockView.QUEUE_SHOWN_MAX, isDeadlocked) : null;
+                    withQueue ? lock.queue.views(LockView.QUEUE_SHOWN_MAX, Profile.LISTED_MAX, isDeadlocked) : null;
             views.add(Views.lock(lock, viewer, queue, nowMillis));
         }
         return views;

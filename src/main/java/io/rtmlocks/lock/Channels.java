@@ -24,12 +24,14 @@ final class Channels {
     /** The numbers of locks, owned locks and places in queues, summed over all channels, and the ledger that counts the table's bytes. */
     static final class Totals {
         final StateLedger ledger;
+        final TableClock clock;
         int locks;
         int held;
         int waiters;
 
-        Totals(StateLedger ledger) {
+        Totals(StateLedger ledger, TableClock clock) {
             this.ledger = ledger;
+            this.clock = clock;
         }
     }
 
@@ -45,8 +47,8 @@ final class Channels {
 
     private long emptyBytes;
 
-    Channels(StateLedger ledger) {
-        this.totals = new Totals(ledger);
+    Channels(StateLedger ledger, TableClock clock) {
+        this.totals = new Totals(ledger, clock);
     }
 
     /** The channels that hold locks or storage, in the order in which they were first written to. */

@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.JournalSettings;
@@ -214,11 +215,11 @@ final class CommandHandler implements Command.Visitor {
     /**
      * Switches to the new leader's limits and clock. The leader writes this command before it knows the settings of the other nodes, and
      * possibly before it has applied the whole log. Its own journal settings might remove entries or webhooks that are still wanted, so
-     * they are merged with the table's current settings instead of replacing them.
+     * they are merged with the table's current settings instead of replacing them. For the same reason, the rules of expiry stay.
      */
     @Override
     public void leaderChanged(Command.LeaderChanged command) {
-        TableLimits limits = command.limits();
+        TableLimits limits = command.limits().withExpiry(table.limits.expiry());
         setLimits(limits.withJournal(JournalSettings.union(limits.journal(), table.limits.journal())));
         new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
     }
@@ -239,12 +240,16 @@ final class CommandHandler implements Command.Visitor {
         table.limits = table.limitsAfter(newLimits);
         boolean retains = context.knows(FormatVersion.RETAINED_JOURNAL);
         table.journal().configure(table.limits.journal(), context.index, context.moment.utcMillis(), retains);
+        table.uses.configure(table.limits.expiry(), context.moment.monotonicMillis());
         table.channels.evictExcessEmpty(newLimits);
     }
 
     @Override
     public void versionRaised(Command.VersionRaised command) {
         table.raiseVersion(command.version());
+        if (!context.knows(FormatVersion.LAST_USE) && command.version() >= FormatVersion.LAST_USE) {
+            table.uses.begin(context.moment);
+        }
     }
 
     @Override
@@ -260,5 +265,21 @@ final class CommandHandler implements Command.Visitor {
     @Override
     public void webhookSkipped(Command.WebhookSkipped command) {
         table.journal().onSkipped(command);
+    }
+
+    @Override
+    public void channelsUsed(Command.ChannelsUsed command) {
+        command.channels().forEach(key -> ChannelUses.markUsed(key, context));
+    }
+
+    @Override
+    public void channelsExpired(Command.ChannelsExpired command) {
+        for (ChannelKey key : command.channels()) {
+            Channel channel = table.channels.getNonEmpty(key);
+            if (channel != null
+                    && table.uses.hasExpired(channel, table.limits.expiry(), context.moment.monotonicMillis())) {
+                ChannelRemoval.remove(channel, "", context);
+            }
+        }
     }
 }

@@ -211,7 +211,8 @@ final class Grant {
                             cause,
                             utcMillis,
                             context.revocation,
-                            maxHolders),
+                            maxHolders,
+                            lock.limits.isModerated()),
                     context);
         }
     }

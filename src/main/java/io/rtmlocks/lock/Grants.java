@@ -87,7 +87,7 @@ final class Grants {
     boolean hasRoomBeside(int staying, boolean isShared, LockLimits limits) {
         return first == null
                 || staying == 0
-                || (isShared && first.terms.isShared() && (limits.maxHolders() == 0 || staying < limits.maxHolders()));
+                || (isShared && first.terms.isShared() && (limits.seats() == 0 || staying < limits.seats()));
     }
 
     /** @return the grants of this user, the oldest first */
@@ -130,7 +130,9 @@ final class Grants {
             othersByUser = new HashMap<>();
         }
         others.add(grant);
-        othersByUser.computeIfAbsent(grant.session.userId, any -> new ArrayList<>(1)).add(grant);
+        othersByUser
+                .computeIfAbsent(grant.session.userId, any -> new ArrayList<>(1))
+                .add(grant);
     }
 
     private void removeOther(Grant grant) {
@@ -162,7 +164,8 @@ final class Grants {
         return copy(Integer.MAX_VALUE);
     }
 
-    private List<Grant> copy(int countMax) {
+    /** @return a copy of the oldest grants */
+    List<Grant> copy(int countMax) {
         List<Grant> grants = new ArrayList<>(Math.min(size(), countMax));
         if (first != null) {
             grants.add(first);

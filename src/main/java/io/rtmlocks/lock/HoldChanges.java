@@ -63,7 +63,10 @@ final class HoldChanges {
         if (!grant.terms.isShared() || grant.terms.lease() != null || !context.knows(FormatVersion.SHARED_HOLDS)) {
             return Stream.empty();
         }
-        return grant.lock.grants.ofUser(grant.session.userId).filter(other -> other != grant && other.terms.lease() == null);
+        return grant.lock
+                .grants
+                .ofUser(grant.session.userId)
+                .filter(other -> other != grant && other.terms.lease() == null);
     }
 
     /** Runs the steps, and marks the holds that they end as committed. */

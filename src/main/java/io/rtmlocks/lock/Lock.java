@@ -61,11 +61,12 @@ import org.jspecify.annotations.Nullable;
  * {@link Acquisition} has the checks of an acquire, and the rules for a list of locks.
  * The caller of a take-over waits at the head of the queue: {@link TakeOver} has the rules.
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
+ * A moderated lock has no "grant next": {@link Moderation} says who gets it.
  * {@link LeaseConversion} passes it between the sessions and the leases of its user.
  * </pre>
  *
  * The command that frees a lock also grants it to the next waiter, as its {@linkplain Settlement final step}. A free lock therefore never
- * has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3).
+ * has an online waiter, unless that waiter also needs other locks or an admission (protocol/locks.md#rules, rule 3).
  */
 final class Lock implements Deadline.Subject {
 
@@ -103,6 +104,9 @@ final class Lock implements Deadline.Subject {
 
     @Nullable
     HoldRemainder remainder;
+
+    /** When the lock was last set or last lost an owner; 0 if that was before the table {@linkplain ChannelUses recorded uses}. */
+    long usedUtcMillis;
 
     /** The user who had the lock before an event, and why that user lost it; see {@link LockEvent}. */
     record FormerOwner(@Nullable String userId, LockEvent.@Nullable Cause cause) {
@@ -184,13 +188,18 @@ final class Lock implements Deadline.Subject {
         cancelRemoval(context);
     }
 
+    /** Most locks have no limits, and share one object for that. */
+    void setLimits(LockLimits newLimits) {
+        limits = newLimits.equals(LockLimits.NONE) ? LockLimits.NONE : newLimits;
+    }
+
     /** Changes the ttl and the limits that the request names. */
     void set(Session session, Request.SetLock request, ApplyContext context) {
         if (request.ttlSeconds() != 0) {
             ttlSeconds = context.limits.effectiveTtlSeconds(request.ttlSeconds());
             grants.toList().forEach(grant -> grant.extendTtl(context));
         }
-        limits = limits.changedBy(request);
+        setLimits(limits.changedBy(request));
         if (request.maxHoldSeconds() != 0 || !limits.isFixed()) {
             HoldRemainder.cancel(this, context);
         }
@@ -199,7 +208,15 @@ final class Lock implements Deadline.Subject {
         }
         context.reply(session, new Reply.LockSet(channel.key, name, ttlSeconds));
         publishSet(session, context);
+        Moderation.endRefusedWaits(this, context);
         context.touch(this);
+    }
+
+    private void markUsed(ApplyContext context) {
+        if (context.knows(FormatVersion.LAST_USE)) {
+            usedUtcMillis = context.moment.utcMillis();
+            channel.markUsed(context);
+        }
     }
 
     /** Whether a new request gets the lock at once. */
@@ -220,11 +237,7 @@ final class Lock implements Deadline.Subject {
     void remove(Session session, Runnable reply, ApplyContext context) {
         Grant first = firstGrant();
         leaveChannel(context);
-        for (Grant grant : grants.toList()) {
-            grant.sendLoss(LockEvent.Cause.REMOVED, context);
-            context.holds().onEnded(grant, LockEvent.Cause.REMOVED);
-            removeGrant(grant, context);
-        }
+        endAllGrants(LockEvent.Cause.REMOVED, context);
         reply.run();
         List<Waiter> waiters = queue.toList();
         waiters.forEach(waiter -> waiter.rejectForRemoval(this, session, context));
@@ -236,6 +249,15 @@ final class Lock implements Deadline.Subject {
             queueChanged(context);
         }
         context.channels.update(channel, context.limits);
+    }
+
+    /** Ends the grants of a lock that is being removed. Subscribers get no event for them. */
+    void endAllGrants(LockEvent.Cause cause, ApplyContext context) {
+        for (Grant grant : grants.toList()) {
+            grant.sendLoss(cause, context);
+            context.holds().onEnded(grant, cause);
+            removeGrant(grant, context);
+        }
     }
 
     /** The limit that the news of this lock's removal states. */
@@ -328,7 +350,7 @@ final class Lock implements Deadline.Subject {
         publish(LockEvent.Type.REMOVED, null, "", FormerOwner.FREE, context);
     }
 
-    private void leaveChannel(ApplyContext context) {
+    void leaveChannel(ApplyContext context) {
         cancelRemoval(context);
         HoldRemainder.cancel(this, context);
         channel.remove(this);
@@ -354,6 +376,7 @@ final class Lock implements Deadline.Subject {
         }
         grants.remove(grant);
         channel.totals.held -= isFree() ? 1 : 0;
+        markUsed(context);
     }
 
     /**
@@ -371,6 +394,9 @@ final class Lock implements Deadline.Subject {
             return grants.nextOfUser(queue, context);
         }
         Waiter next = context.rules.nextWaiter(queue);
+        if (next != null && limits.isModerated()) {
+            return next.canBegin(context) ? next : null;
+        }
         if (next == null || !next.hasList) {
             return next != null && hasRoom(next.terms.isShared()) ? next : null;
         }
@@ -420,6 +446,7 @@ final class Lock implements Deadline.Subject {
     }
 
     void publishSet(Session publisher, ApplyContext context) {
+        markUsed(context);
         publish(LockEvent.Type.SET, null, publisher.userId, FormerOwner.NONE, context);
     }
 

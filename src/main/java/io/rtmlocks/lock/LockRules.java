@@ -34,10 +34,15 @@ class LockRules {
      * Whether the session can have the lock now. The lock must have room, which means that it is free or can be shared, and no online
      * waiter may be ahead of the session. There are two exceptions. The session may overtake a waiter for several locks if that waiter is
      * blocked by a lock that the session owns. The session may also reclaim a lock that is {@linkplain Keep kept} for its user.
+     *
+     * <p>A {@linkplain Moderation moderated} lock is available only to reclaim it, or to the session that is taking it over.
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {
             return lock.grants.keptFor(session, isShared) != null;
+        }
+        if (lock.limits.isModerated()) {
+            return lock.takeOver != null && lock.takeOver.caller.session == session;
         }
         Waiter next = nextWaiter(lock.queue);
         return next == null || next.session == session || next.isBlockedBy(session);

@@ -38,6 +38,7 @@ public final class LockTable {
     Deadline.Queue deadlines;
     StateLedger ledger;
     Channels channels;
+    ChannelUses uses;
     Sessions sessions;
     OpenScans openScans;
     SkippedCommands skipped = new SkippedCommands();
@@ -70,7 +71,8 @@ public final class LockTable {
 
     LockTable(TableLimits limits, LockRules rules) {
         this(
-                new Snapshot.Header(0, 0, 0, 0, 0, limits.withJournal(null), 0, null, List.of(), null, null, false),
+                new Snapshot.Header(
+                        0, 0, 0, 0, 0, limits.withJournal(null), 0, null, List.of(), null, null, false, null),
                 rules);
     }
 
@@ -79,7 +81,8 @@ public final class LockTable {
         this.rules = rules;
         this.deadlines = new Deadline.Queue(header.lastDeadlineSerial());
         this.ledger = new StateLedger(deadlines);
-        this.channels = new Channels(ledger);
+        this.channels = new Channels(ledger, deadlines.clock);
+        this.uses = new ChannelUses(deadlines.clock, header.uses());
         this.journal = new Journal(change -> ledger.add(StateLedger.NOBODY, change));
         this.callRecords = new CallRecords(deadlines.clock, ledger);
         this.sessions = new Sessions(rules, deadlines.clock, ledger);
@@ -134,6 +137,10 @@ public final class LockTable {
         boolean isRefused = isSkipped || skipped.isRefused(command, this, moment);
         command.accept(isRefused ? new SkipHandler(this, context) : new CommandHandler(this, context));
         context.finish();
+        ChannelKey used = isRefused ? null : command.channelOfClient();
+        if (used != null) {
+            ChannelUses.markUsed(used, context);
+        }
         lastMonotonicMillis = moment.monotonicMillis();
         return context.effects;
     }
@@ -146,6 +153,7 @@ public final class LockTable {
         LockTable restored = SnapshotRestorer.restore(snapshot, rules);
         forgottenBeforeReset = forgottenReplies();
         channels = restored.channels;
+        uses = restored.uses;
         deadlines = restored.deadlines;
         ledger = restored.ledger;
         sessions = restored.sessions;
@@ -339,6 +347,11 @@ public final class LockTable {
         }
         if (!(request instanceof Request.GetLock list)) {
             return channel.metadata.outputBytes();
+        }
+        if (list.isWhole()) {
+            Lock lock = channel.locks.get(list.only());
+            int owners = lock == null ? 0 : Math.min(lock.grants.size(), limits.wholeOwnersMax());
+            return (long) LockView.BYTES * (lock == null ? 0 : owners + lock.queue.size());
         }
         long views = 0;
         for (Lock lock : channel.locks.values()) {

@@ -18,6 +18,7 @@ import java.util.Set;
  * where                                        | what is saved
  * ---------------------------------------------+---------------------------------------------------------
  * a request                                    | its session and its channel
+ * a read, a use or an expiry of channels       | those channels
  * another command about a session              | the session, and the channels in which it owns or waits
  * the sign-out of a user                       | as above, for each session and each lease of the user
  * a deadline that runs, or moves to a new time | its session, or the channel of its lock
@@ -58,8 +59,13 @@ final class OpenScans {
         }
         sessions.all().beforeChange(command.sessionId());
         Session session = sessions.get(command.sessionId());
-        if (command instanceof Command.ClientRequest client) {
-            beforeChange(client.request().channel());
+        ChannelKey channel = command.channelOfClient();
+        if (channel != null) {
+            beforeChange(channel);
+        } else if (command instanceof Command.ChannelsUsed used) {
+            used.channels().forEach(this::beforeChange);
+        } else if (command instanceof Command.ChannelsExpired expired) {
+            expired.channels().forEach(this::beforeChange);
         } else if (command instanceof Command.UserBlocked blocked) {
             sessions.ofUser(blocked.block().userId()).forEach(this::beforeChangeOfAll);
             sessions.delegatedBy(blocked.block().userId()).forEach(this::beforeChangeOfAll);

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.Rejection.Cause;
 import io.rtmlocks.lock.model.Rejection.CurrentOwner;
 import io.rtmlocks.lock.model.Rejection.Detail;
 import io.rtmlocks.lock.model.Rejection.Kind;
+import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.TableLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +15,16 @@ final class Rejections {
 
     private Rejections() {}
 
-    static Rejection removedBy(Session session, long maxHolders) {
+    static Rejection removedBy(Session session, Lock lock, ApplyContext context) {
         String reason = "the lock was removed by '" + session.userId + "'";
-        return new Rejection(Kind.NO_SUCH_LOCK, reason, new Detail(Cause.REMOVED, null, null, "", maxHolders));
+        Detail detail = new Detail(
+                Cause.REMOVED, null, null, "", lock.removedMaxHolders(context), lock.limits.isModerated(), null);
+        return new Rejection(Kind.NO_SUCH_LOCK, reason, detail);
+    }
+
+    static Rejection dropped(Revocation drop) {
+        String reason = "'" + drop.by() + "' has dropped you from the queue";
+        return new Rejection(Kind.NOT_ACQUIRED, reason, new Detail(Cause.DROPPED, null, null, "", 0, false, drop));
     }
 
     static Rejection tooManyLocks(Channel channel, TableLimits limits) {
@@ -39,6 +47,13 @@ final class Rejections {
 
     static Rejection busy(Lock lock) {
         return notAcquired(lock, Cause.BUSY, ownerText(lock));
+    }
+
+    /** The rejection for an acquire that does not wait. */
+    static Rejection unavailable(Lock lock) {
+        return lock.limits.isModerated()
+                ? notAcquired(lock, Cause.NOT_ADMITTED, "the lock is moderated: use 'retry' to wait for an admission")
+                : busy(lock);
     }
 
     /** @param lock a lock of the request that the session does not own */
@@ -142,7 +157,7 @@ final class Rejections {
         Grant grant = lock.firstGrant();
         if (grant == null) {
             Waiter next = lock.queue.firstOnline();
-            return next == null
+            return next == null || lock.limits.isModerated()
                     ? "the lock is free"
                     : "'" + next.session.userId + "' is waiting for this lock together with other locks";
         }

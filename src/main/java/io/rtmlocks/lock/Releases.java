@@ -29,6 +29,8 @@ final class Releases {
             context.reject(session, otherToken(grant, request.fencingToken()));
         } else if (isOutdated(request, session, grant)) {
             context.reject(session, Rejections.laterGrant(lock));
+        } else if (lock.limits.isModerated() && !request.to().isEmpty()) {
+            context.reject(session, Moderation.refusal(lock, "it cannot be handed over, so you still own it"));
         } else if (heir == null && !request.to().isEmpty()) {
             context.reject(session, Rejections.noHeir(lock, request.to()));
         } else {

@@ -57,6 +57,13 @@ final class RequestExecution {
             case COMMIT_LOCK -> Releases.commit((Request.CommitLock) request, session, context);
             case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
             case REMOVE_LOCK -> removeLock((Request.RemoveLock) request);
+            case REMOVE_CHANNEL -> ChannelRemoval.execute((Request.RemoveChannel) request, session, context);
+            case ADMIT_WAITER ->
+                withLock(request, lock -> Moderation.admit(lock, (Request.AdmitWaiter) request, session, context));
+            case MOVE_WAITER ->
+                withLock(request, lock -> Moderation.move(lock, (Request.MoveWaiter) request, session, context));
+            case DROP_WAITER ->
+                withLock(request, lock -> Moderation.drop(lock, (Request.DropWaiter) request, session, context));
             case GET_LOCK, GET_TICKET -> getLock((Request.GetLock) request);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> writeMetadata((Request.WriteMetadata) request);
             case GET_METADATA -> getMetadata((Request.GetMetadata) request);
@@ -80,6 +87,11 @@ final class RequestExecution {
         Lock lock = channels.findLock(request.channel(), request.lockName());
         if (lock == null) {
             createLock(request);
+            return;
+        }
+        Rejection otherKind = Moderation.refusalOf(request, lock);
+        if (otherKind != null) {
+            context.reject(session, otherKind);
             return;
         }
         if (!request.isTemporary()) {
@@ -221,7 +233,11 @@ final class RequestExecution {
         Collection<Lock> locks = only.isEmpty()
                 ? channel.locks.values()
                 : Stream.ofNullable(channel.locks.get(only)).toList();
-        List<LockView> views = channel.lockViews(locks, session, request.withQueue(), nowMillis);
+        List<LockView> views = request.isWhole()
+                ? locks.stream()
+                        .map(lock -> Views.wholeLock(lock, context.limits.wholeOwnersMax(), nowMillis))
+                        .toList()
+                : channel.lockViews(locks, session, request.withQueue(), nowMillis);
         context.reply(session, new Reply.LockList(channel.key, channel.seq, views));
     }
 

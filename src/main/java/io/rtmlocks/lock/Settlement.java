@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The final step of a command, and the only place where waiters are granted locks. Until then, the command only records which locks it has
- * touched. That way, a lock never gets a new owner from its queue while the command is still working on it. Below, a "cycle" is a group of
- * sessions that wait for each other (see {@link WaitGraph}).
+ * The final step of a command, and the only place where waiters are granted locks, apart from an {@linkplain Moderation admission}. Until
+ * then, the command only records which locks it has touched. That way, a lock never gets a new owner from its queue while the command is
+ * still working on it. Below, a "cycle" is a group of sessions that wait for each other (see {@link WaitGraph}).
  *
  * <pre>
  * 1. take-overs whose notice period has ended take the locks from their owners

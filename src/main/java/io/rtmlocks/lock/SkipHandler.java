@@ -20,6 +20,7 @@ import io.rtmlocks.lock.version.FormatVersion;
  * Tick                          | the deadline that throws is suspended until the next leader; the others run
  * LimitsChanged, QuotaChanged   | nothing: the leader repeats it
  * WebhookDelivered              | nothing: the leader repeats it
+ * ChannelsUsed, ChannelsExpired | nothing: the leader repeats it
  * WebhookSkipped                | nothing: the operator sees that the event is still refused
  * LeaderChanged                 | only the clock change, because all deadlines would be wrong without it
  * VersionRaised, SkipsConfirmed | the command itself, because a table cannot continue without it
@@ -114,8 +115,14 @@ final class SkipHandler implements Command.Visitor {
     public void webhookSkipped(Command.WebhookSkipped command) {}
 
     @Override
+    public void channelsUsed(Command.ChannelsUsed command) {}
+
+    @Override
+    public void channelsExpired(Command.ChannelsExpired command) {}
+
+    @Override
     public void versionRaised(Command.VersionRaised command) {
-        table.raiseVersion(command.version());
+        new CommandHandler(table, context).versionRaised(command);
     }
 
     @Override

@@ -61,7 +61,8 @@ public record Snapshot(
             @Since(15) List<UserBlock> blocks,
             @Since(15) @Nullable StateQuota quota,
             @Since(15) Journal.@Nullable State journal,
-            @Since(16) boolean hasCallRecords) {}
+            @Since(16) boolean hasCallRecords,
+            @Since(22) ChannelUses.@Nullable State uses) {}
 
     /**
      * The state with which the service continues if this snapshot is restored from a backup, see {@link BackupState}.
@@ -86,7 +87,8 @@ public record Snapshot(
             long majorRevision,
             Map<String, Metadata.Item> items,
             List<LockState> locks,
-            @Since(15) long removedToken) {}
+            @Since(15) long removedToken,
+            @Since(22) @Nullable Moment lastUse) {}
 
     /** @param removal when a free temporary lock is removed */
     public record LockState(
@@ -99,7 +101,8 @@ public record Snapshot(
             List<WaiterState> waiters,
             @Since(15) long lastToken,
             @Since(15) @Nullable RemainderState remainder,
-            @Since(15) String creator) {}
+            @Since(15) String creator,
+            @Since(22) long usedUtcMillis) {}
 
     /** The stored form of a {@link HoldRemainder}: the unused part of a user's maximum hold time. */
     public record RemainderState(String userId, DeadlineState end) {}
@@ -258,7 +261,8 @@ public record Snapshot(
                 table.blocks.toList(),
                 table.ledger.quota(),
                 table.journal().state(),
-                table.callRecords().size() > 0);
+                table.callRecords().size() > 0,
+                table.uses.state());
     }
 
     static ChannelState stateOf(Channel channel) {
@@ -271,7 +275,8 @@ public record Snapshot(
                 metadata.majorRevision(),
                 metadata.items(),
                 locks,
-                channel.removedToken);
+                channel.removedToken,
+                channel.lastUse());
     }
 
     private static LockState stateOf(Lock lock) {
@@ -285,7 +290,8 @@ public record Snapshot(
                 map(lock.queue, Snapshot::stateOf),
                 lock.lastToken,
                 lock.remainder == null ? null : new RemainderState(lock.remainder.userId, lock.remainder.end.state()),
-                lock.creator);
+                lock.creator,
+                lock.usedUtcMillis);
     }
 
     private static OwnerState stateOf(Grant grant) {

@@ -56,6 +56,9 @@ final class SnapshotRestorer {
         StoredItems metadata = new StoredItems(state.majorRevision(), state.items());
         Channel channel = new Channel(state.key(), state.seq(), state.lastToken(), metadata, table.channels.totals);
         channel.removedToken = state.removedToken();
+        if (state.lastUse() != null) {
+            channel.setLastUse(state.lastUse());
+        }
         state.locks().forEach(lock -> channel.add(restoreLock(channel, lock)));
         for (Snapshot.LockState lockState : state.locks()) {
             Lock lock = require(channel.locks::get, lockState.name());
@@ -66,9 +69,10 @@ final class SnapshotRestorer {
 
     private Lock restoreLock(Channel channel, Snapshot.LockState state) {
         Lock lock = new Lock(channel, state.name(), state.ttlSeconds(), state.isTemporary());
-        lock.limits = state.limits();
+        lock.setLimits(state.limits());
         lock.lastToken = state.lastToken();
         lock.creator = state.creator();
+        lock.usedUtcMillis = state.usedUtcMillis();
         if (state.remainder() != null) {
             Deadline end = deadlines.restore(state.remainder().end(), HoldRemainder.endAction(lock));
             HoldRemainder.set(lock, new HoldRemainder(state.remainder().userId(), Objects.requireNonNull(end)));

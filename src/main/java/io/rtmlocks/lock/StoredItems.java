@@ -77,6 +77,13 @@ final class StoredItems {
                 request.channel(), items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
     }
 
+    void clear() {
+        if (!items.isEmpty()) {
+            majorRevision++;
+            items = Map.of();
+        }
+    }
+
     private @Nullable Rejection checkRevisions(Request.WriteMetadata request, List<Change> changes) {
         boolean isMajorOutdated = request.majorRevision() == Metadata.CREATE_ONLY
                 ? !items.isEmpty()

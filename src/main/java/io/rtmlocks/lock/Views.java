@@ -25,8 +25,20 @@ final class Views {
      */
     static LockView lock(
             Lock lock, @Nullable Session viewer, @Nullable List<LockView.WaiterView> queue, @Nullable Long nowMillis) {
+        return lockWith(lock, lock.isShared() ? ownersSeenBy(lock, viewer, nowMillis) : List.of(), queue, nowMillis);
+    }
+
+    /** Lists all waiters and up to {@code ownersMax} owners, each with its profile. */
+    static LockView wholeLock(Lock lock, int ownersMax, long nowMillis) {
+        List<OwnerView> owners = (lock.isShared() ? lock.grants.copy(ownersMax) : List.<Grant>of())
+                .stream().map(grant -> owner(grant, true, nowMillis)).toList();
+        int waiters = lock.queue.size();
+        return lockWith(lock, owners, lock.queue.views(waiters, waiters, WaitGraph.stuckIn(lock.channel())), nowMillis);
+    }
+
+    private static LockView lockWith(
+            Lock lock, List<OwnerView> holders, @Nullable List<LockView.WaiterView> queue, @Nullable Long nowMillis) {
         Grant grant = lock.firstGrant();
-        boolean isShared = lock.isShared();
         return new LockView(
                 lock.name(),
                 grant == null ? OwnerView.NONE : owner(grant, true, nowMillis),
@@ -35,8 +47,8 @@ final class Views {
                 queue,
                 lock.limits,
                 grant == null || nowMillis == null ? 0 : grant.leftMillis(nowMillis),
-                isShared ? lock.grants.size() : 0,
-                isShared ? ownersSeenBy(lock, viewer, nowMillis) : List.of());
+                lock.isShared() ? lock.grants.size() : 0,
+                holders);
     }
 
     /** @param nowMillis the monotonic time, null to leave out countdowns */
@@ -74,7 +86,7 @@ final class Views {
                 lock.channelKey(),
                 lock.name(),
                 lock.queue.size(),
-                lock.queue.views(waitersMax, waiter -> false),
+                lock.queue.views(waitersMax, Profile.LISTED_MAX, waiter -> false),
                 owners(grants.subList(0, Math.min(grants.size(), QueueView.WAITERS_MAX)), nowMillis));
     }
 

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>A cycle that contains an edge between two waits exists only because of the order of a queue. It is resolved by letting a wait
  * {@linkplain #mayPass overtake} the others. A cycle that leads only through owners is a {@linkplain #deadlocks deadlock}. An offline owner
- * is never part of a cycle, because its locks expire.
+ * is never part of a cycle, because its locks expire. Neither is a wait for a moderated lock, which its host can end at any time.
  *
  * <p>The graph contains only the nodes that can be reached from the given sessions and locks, so its cost depends on the sessions involved.
  */
@@ -136,7 +136,7 @@ final class WaitGraph {
     private List<Node> needsOf(Waiter waiter) {
         List<Node> needs = new ArrayList<>();
         for (Lock lock : waiter.locks) {
-            if (waiter.isKeptFor(lock)) {
+            if (waiter.isKeptFor(lock) || lock.limits.isModerated()) {
                 continue;
             }
             if (!lock.hasRoom(waiter.terms.isShared())) {

@@ -2,10 +2,10 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.LockView;
-import io.rtmlocks.lock.model.Profile;
 import io.rtmlocks.lock.model.QueueView;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The waiters of one lock, in the order of their requests, except that take-overs go to the head. An offline waiter keeps its place. */
+/**
+ * The waiters of one lock, in the order of their requests, except that take-overs go to the head and a host can move
+ * waiters. An offline waiter keeps its place.
+ */
 final class WaitQueue implements Iterable<Waiter> {
 
     /** While nobody waits, as is the case for nearly every lock, this is the shared empty set, which takes no memory. */
@@ -32,6 +35,23 @@ final class WaitQueue implements Iterable<Waiter> {
         later.forEach(waiters::remove);
         add(waiter);
         waiters.addAll(later);
+    }
+
+    /**
+     * Moves these waiters in front of the first other waiter that meets the condition, or to the end if none does. A waiter that a
+     * take-over has put ahead stays there, but counts at the place to which it would return. That place is given by its arrival number, so
+     * the waiters swap their numbers to match the new order. This is safe only if they are in no other queue.
+     */
+    void move(List<Waiter> moved, Predicate<Waiter> isLater) {
+        List<Waiter> order = toList();
+        order.sort(Comparator.comparingLong(Waiter::arrival));
+        Iterator<Long> arrivals = order.stream().map(Waiter::arrival).toList().iterator();
+        order.removeAll(Set.copyOf(moved));
+        order.addAll((int) order.stream().takeWhile(isLater.negate()).count(), moved);
+        order.forEach(waiter -> waiter.setArrival(arrivals.next()));
+
+        waiters.removeIf(waiter -> !waiter.isAhead());
+        waiters.addAll(order);
     }
 
     void remove(Waiter waiter) {
@@ -81,11 +101,11 @@ final class WaitQueue implements Iterable<Waiter> {
         throw new IllegalArgumentException("not in this queue");
     }
 
-    List<LockView.WaiterView> views(int waitersMax, Predicate<Waiter> isDeadlocked) {
+    List<LockView.WaiterView> views(int waitersMax, int profilesMax, Predicate<Waiter> isDeadlocked) {
         List<LockView.WaiterView> views = new ArrayList<>();
         for (Iterator<Waiter> rest = waiters.iterator(); rest.hasNext() && views.size() < waitersMax; ) {
             Waiter waiter = rest.next();
-            views.add(waiter.view(isDeadlocked.test(waiter), views.size() < Profile.LISTED_MAX));
+            views.add(waiter.view(isDeadlocked.test(waiter), views.size() < profilesMax));
         }
         return views;
     }

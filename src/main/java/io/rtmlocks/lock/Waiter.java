@@ -10,7 +10,9 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A request that is waiting for its lock. A request for a list of locks waits in all their queues at once, and gets them in one step. */
@@ -108,6 +110,11 @@ final class Waiter {
         return origin == null ? 0 : origin.arrival();
     }
 
+    void setArrival(long arrival) {
+        Snapshot.WaitOrigin former = Objects.requireNonNull(origin);
+        origin = new Snapshot.WaitOrigin(arrival, former.creates(), former.takesOver());
+    }
+
     /** Waits that began under an earlier release have no arrival number, so two of them are compared by their start times. */
     private boolean arrivedAfter(Waiter other) {
         return (origin == null && other.origin == null)
@@ -138,7 +145,7 @@ final class Waiter {
     /**
      * Whether a take-over has put this waiter ahead. Earlier releases did not set {@link #isPromoted}, so the current take-over counts too.
      */
-    private boolean isAhead() {
+    boolean isAhead() {
         return isPromoted || takeOver() != null;
     }
 
@@ -262,6 +269,19 @@ final class Waiter {
         queuesChanged(context);
     }
 
+    /** Ends the wait because a host has dropped it. */
+    void drop(Lock droppedFrom, Revocation drop, ApplyContext context) {
+        leaveQueues(context);
+        context.reply(this, rejected(droppedFrom, Rejections.dropped(drop)));
+        queuesChanged(context);
+    }
+
+    /** Ends the wait because its channel is being removed. No other waiter gets a lock. */
+    void rejectWithChannel(Rejection rejection, ApplyContext context) {
+        leaveQueues(context);
+        context.reply(this, rejected(lock, rejection));
+    }
+
     /** Rejects or demotes the wait, because the session has lost a right that the wait needs. */
     void forbid(Command.WaitForbidden verdict, ApplyContext context) {
         if (verdict.isPromotionOnly()) {
@@ -276,7 +296,7 @@ final class Waiter {
     /** Ends the wait because a session has removed one of its locks. Its other locks may now go to the waiters behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
-        context.reply(this, rejected(removed, Rejections.removedBy(remover, removed.removedMaxHolders(context))));
+        context.reply(this, rejected(removed, Rejections.removedBy(remover, removed, context)));
         for (Lock each : locks) {
             if (each != removed) {
                 each.queueChanged(context);
@@ -299,6 +319,7 @@ final class Waiter {
             each.queue.remove(this);
         }
         session.removeWaiter(this);
+        lock.channel().markUsed(context);
         context.deadlines.cancel(timeout);
         context.deadlines.cancel(offlineTimeout);
         endTakeOver(context);

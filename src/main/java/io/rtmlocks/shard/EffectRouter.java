@@ -89,6 +89,8 @@ final class EffectRouter {
             for (String subscribed : subscribedGateways.gatewaysOf(event.channel(), event.kind())) {
                 collect(subscribed, effect);
             }
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            subscribedGateways.gatewaysOf(removed.channel()).forEach(subscribed -> collect(subscribed, effect));
         } else if (effect instanceof Effect.LockLost) {
             collect(gateway, effect);
             lockLostBarrier.onLockLost(gateway);

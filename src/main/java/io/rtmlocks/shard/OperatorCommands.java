@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Executes each request of an operator as a {@link Call}, so subscribers get the same events as for a client's request, and no session stays
- * behind. Confined to the shard's context.
+ * Executes each request of an operator as a {@link Call}, so subscribers get the same events as for a client's request, and no session
+ * stays behind. Confined to the shard's context.
  */
 final class OperatorCommands {
 

@@ -6,6 +6,7 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.lock.ExpirySweep;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
@@ -61,6 +62,7 @@ final class ShardLeader {
     private final BlockPublisher blockPublisher;
     private final EarliestTimer timer;
     private final SettingsKeeper settings;
+    private final ExpirySweep expiry;
     private final LeaderWebhooks webhooks;
     private boolean isAppending;
     private boolean isFlushScheduled;
@@ -106,6 +108,7 @@ final class ShardLeader {
                 gateway -> bus.liveNodes().isLive(gateway),
                 command -> !isClosed && log.room() > 0 && tryAppendOwn(command));
         this.settings = new SettingsKeeper(table, bus, gatewayStreams, this::appendOwn);
+        this.expiry = new ExpirySweep(table, clock.millis());
         this.timer = new EarliestTimer(context.owner(), () -> termScope.execute(this::onTimer));
         this.webhooks = new LeaderWebhooks(
                 configured, new WebhookDelivery.Shard(shard, table, this::appendOwn, this::runLater, timers));
@@ -224,7 +227,7 @@ final class ShardLeader {
     }
 
     private boolean asksForNewGrant(Command.ClientRequest command) {
-        return command.request() instanceof Request.AcquireLock
+        return (command.request() instanceof Request.AcquireLock || command.request() instanceof Request.AdmitWaiter)
                 && table.demandOf(command) != Demand.KEEPS
                 && !table.isRetry(command);
     }
@@ -259,7 +262,8 @@ final class ShardLeader {
     private void append(CommandBatch batch, Command command) {
         String gateway = batch.gateway();
         quota.beforeAppend(command);
-        ShardLog.AppendResult result = command.isReadOnly() ? log.read(gateway, command) : log.append(gateway, command);
+        boolean needsEntry = !command.isReadOnly() || expiry.mustRecord(command, clock.millis());
+        ShardLog.AppendResult result = needsEntry ? log.append(gateway, command) : log.read(gateway, command);
         if (result != ShardLog.AppendResult.ACCEPTED) {
             quota.onDone(command);
             endStream(batch);
@@ -297,6 +301,11 @@ final class ShardLeader {
     Future<Reply> execute(String sessionId, Request request) {
         if (!CommandBatch.isKnown(new Command.ClientRequest(new Caller(sessionId, 1, 1), request), table.version())) {
             return Future.failedFuture(CommandBatch.NOT_KNOWN_REASON);
+        }
+        if (request instanceof Request.RemoveChannel
+                && effectRouter.subscribedGateways().channels().contains(request.channel())) {
+            // The request may be only for an unused channel, and the table does not know that this one has subscribers.
+            appendOwn(new Command.ChannelsUsed(List.of(request.channel())));
         }
         return operatorCommands.execute(sessionId, request, this::tryAppendOwn);
     }
@@ -415,8 +424,8 @@ final class ShardLeader {
     }
 
     /**
-     * Periodic upkeep: forgets gateways that are down, updates the table's settings and quota, and tells all nodes again that this replica
-     * leads.
+     * Periodic upkeep: forgets gateways that are down, updates the table's settings and quota, lets channels expire, and tells all nodes
+     * again that this replica leads.
      */
     void sweep() {
         LiveNodes liveNodes = bus.liveNodes();
@@ -424,6 +433,8 @@ final class ShardLeader {
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
         countAudiences();
         settings.sweep();
+        expiry.step(effectRouter.subscribedGateways().channels(), clock.millis())
+                .forEach(this::appendOwn);
         webhooks.sweep();
         quota.retainGateways(liveNodes::isLive);
         if (table.ledger().quota() != null) {

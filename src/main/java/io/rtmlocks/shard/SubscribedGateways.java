@@ -8,6 +8,7 @@ import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.memory.ConnectionMemory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,6 +122,19 @@ final class SubscribedGateways {
             bytes -= audience.sourceBytes;
             byChannel.remove(channel);
         }
+    }
+
+    /** A view of the channels that have subscribers. */
+    Set<ChannelKey> channels() {
+        return byChannel.keySet();
+    }
+
+    /** The gateways that get any kind of event. */
+    List<String> gatewaysOf(ChannelKey channel) {
+        return Arrays.stream(EventKind.values())
+                .flatMap(kind -> gatewaysOf(channel, kind).stream())
+                .distinct()
+                .toList();
     }
 
     List<String> gatewaysOf(ChannelKey channel, EventKind kind) {

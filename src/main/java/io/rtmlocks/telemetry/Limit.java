@@ -88,6 +88,11 @@ public enum Limit {
                     NOT_WAITING,
                     TOO_MANY_IN_CHANNEL,
                     COMMITTED,
+                    CHANNEL_REMOVED,
+                    DROPPED,
+                    NOT_ADMITTED,
+                    MODERATED,
+                    NOT_MODERATED,
                     INTERNAL_ERROR -> null;
         };
     }

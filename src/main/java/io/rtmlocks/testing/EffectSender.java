@@ -4,6 +4,7 @@ package io.rtmlocks.testing;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.QueueView;
@@ -12,6 +13,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TicketLifetime;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
+import java.util.List;
 import java.util.Map;
 
 /** Writes the effects of the {@link LockTable} as frames for the sessions that they concern. */
@@ -24,6 +26,8 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
             sendTo(session, effect);
         } else if (effect instanceof Effect.ChannelEvent published) {
             publish(published.event());
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            sessions.values().forEach(each -> sendEmptySnapshots(each, removed));
         } else if (effect instanceof Effect.QueueChanged changed) {
             clock.schedule(QUEUE_NOTICE_MILLIS, () -> publishQueue(changed));
         }
@@ -96,6 +100,22 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
                 session.deliver(frame);
             }
         }
+    }
+
+    private void sendEmptySnapshots(MemorySession session, Effect.ChannelRemoved removed) {
+        ChannelKey channel = removed.channel();
+        sendTo(
+                session,
+                new Effect.SubscriptionStarted(
+                        "",
+                        session.id,
+                        channel,
+                        0,
+                        removed.seq(),
+                        session.isSubscribedTo(channel, EventKind.LOCK) ? List.of() : null,
+                        session.isSubscribedTo(channel, EventKind.STORAGE) ? removed.storage() : null,
+                        null,
+                        clock.utcMillis()));
     }
 
     private void publishQueue(Effect.QueueChanged effect) {

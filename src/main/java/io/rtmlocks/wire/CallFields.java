@@ -209,6 +209,10 @@ public final class CallFields {
         return fields.check(field).number(field);
     }
 
+    public boolean flag(Field field) throws BadFrameException {
+        return fields.check(field).flag(field);
+    }
+
     /** @return the value of a string field; an empty string if the field is absent */
     public String text(Field field) throws BadFrameException {
         return fields.check(field).text(field);

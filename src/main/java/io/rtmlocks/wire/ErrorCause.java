@@ -68,8 +68,8 @@ public enum ErrorCause {
      */
     OTHER_MODE,
     /**
-     * The session, or the recipient of a [hand-over](../protocol/locks.md#asking-for-a-lock-and-handing-it-over), is not waiting for the
-     * lock.
+     * The session, the recipient of a [hand-over](../protocol/locks.md#asking-for-a-lock-and-handing-it-over), or the user to admit or
+     * move is not waiting for the lock.
      *
      * <p>{@link ErrorCode#NOT_ACQUIRED}
      */
@@ -81,6 +81,38 @@ public enum ErrorCause {
      * <p>{@link ErrorCode#NOT_ACQUIRED}
      */
     PARTLY_OWNED,
+    /**
+     * The channel was [removed](../protocol/channels.md#remove-a-channel) during the wait. Not retryable.
+     *
+     * <p>{@link ErrorCode#NOT_ACQUIRED}
+     */
+    CHANNEL_REMOVED,
+    /**
+     * Somebody has [dropped](../protocol/locks.md#dropwaiter) the wait. {@code droppedBy} and {@code reason} say who and why. Not
+     * retryable.
+     *
+     * <p>{@link ErrorCode#NOT_ACQUIRED}
+     */
+    DROPPED,
+    /**
+     * The lock is [moderated](../protocol/locks.md#moderated-locks), and the request does not wait for an admission. Not retryable.
+     *
+     * <p>{@link ErrorCode#NOT_ACQUIRED}
+     */
+    NOT_ADMITTED,
+    /**
+     * The request is not possible for a [moderated](../protocol/locks.md#moderated-locks) lock. Not retryable.
+     *
+     * <p>{@link ErrorCode#NOT_ACQUIRED}, {@link ErrorCode#LOCK_EXISTS}
+     */
+    MODERATED,
+    /**
+     * The request needs a [moderated](../protocol/locks.md#moderated-locks) lock, and the lock exists without moderation. Not
+     * retryable.
+     *
+     * <p>{@link ErrorCode#NOT_ACQUIRED}, {@link ErrorCode#LOCK_EXISTS}
+     */
+    NOT_MODERATED,
     /**
      * The user has the maximum number of waiting requests in this shard.
      *

@@ -28,13 +28,16 @@ public final class FrameWriter {
     /** The reply of a shard to a request. */
     public static String reply(long id, StampedReply stampedReply) {
         Reply reply = stampedReply.reply();
-        return reply instanceof Reply.Rejected rejected
-                ? failure(
-                        id,
-                        stampedReply.utcMillis(),
-                        ErrorCode.of(rejected.rejection().kind()).forOperation(rejected.operation()),
-                        reply)
-                : success(id, stampedReply.utcMillis(), reply);
+        if (!(reply instanceof Reply.Rejected rejected)) {
+            return success(id, stampedReply.utcMillis(), reply);
+        }
+        ErrorCode code = ErrorCode.of(rejected.rejection().kind()).forOperation(rejected.operation());
+        return failure(
+                id,
+                stampedReply.utcMillis(),
+                code,
+                reply,
+                code.isRetryable() && !rejected.rejection().isFinal());
     }
 
     /**
@@ -113,8 +116,12 @@ public final class FrameWriter {
     }
 
     private static String failure(long id, long utcMillis, ErrorCode code, Described fields) {
+        return failure(id, utcMillis, code, fields, code.isRetryable());
+    }
+
+    private static String failure(long id, long utcMillis, ErrorCode code, Described fields, boolean isRetryable) {
         return JsonText.of(out ->
-                writeHeader(out, id, code.number(), utcMillis).fieldsOf(fields).flag("retryable", code.isRetryable()));
+                writeHeader(out, id, code.number(), utcMillis).fieldsOf(fields).flag("retryable", isRetryable));
     }
 
     /** An event. Unlike a reply, it gets no header fields. */

@@ -140,6 +140,11 @@ public final class RequestFields {
             .means("If true, a new lock is [temporary](protocol/locks.md#permanent-and-temporary-locks), and an"
                     + " existing one does not become permanent.");
 
+    static final Field MODERATED = Field.of("moderated", new Flag())
+            .means(
+                    "If true, a new lock is [moderated](protocol/locks.md#moderated-locks): only `admitWaiter` grants it. The"
+                            + " request fails with -14004 if an existing lock differs from this value.");
+
     // Acquiring
 
     static final Field MODE = word("mode", "exclusive", "shared")
@@ -198,6 +203,18 @@ public final class RequestFields {
                     + " wait.");
     static final Field MESSAGE = message("message").byDefault("").means("The waiter's message to the owner.");
 
+    // Running a queue
+
+    static final Field WAITER = name("userId", MALFORMED).required().means("The waiting user.");
+    static final Field POSITION = integer("position", 1, 1_000_000)
+            .required()
+            .means(
+                    "The new position among the users who wait and do not own the lock. 1 is first, and a position past the"
+                            + " end is last.");
+    static final Field DROPPED_WAITER = WAITER.optional().means("The user whose waits end. Give either this or `all`.");
+    static final Field ALL = flag("all", false).means("If true, the waits of all users end.");
+    static final Field DROP_REASON = REASON.means("A reason that is passed on to the waiters.");
+
     // Releasing, revoking, reading and removing
 
     static final Field FENCING_TOKEN = Field.of("fencingToken", new FencingToken(false))
@@ -222,10 +239,14 @@ public final class RequestFields {
                     + " [kept for the user](protocol/locks.md#locks-that-outlive-their-session), as it would be"
                     + " after a logout.");
     static final Field OWNER = identifier("owner", Text.UNLIMITED).means("Revokes the lock only from this user.");
-    static final Field WITH_QUEUE =
+    public static final Field WITH_QUEUE =
             flag("withQueue", false).means("If true, each lock also has a `queue` with its first 100 waiters.");
     static final Field ONLY = name("only", LOCK_NAME_NOT_LEGAL)
             .means("Lists only this lock. The list is empty if the lock does not exist.");
+    public static final Field WHOLE = flag("whole", false)
+            .means(
+                    "If true, the one lock lists [all its waiters and owners](protocol/locks.md#the-whole-queue), with their"
+                            + " profiles.");
     static final Field ONLY_IF_FREE = flag("onlyIfFree", false)
             .means("If true, the request fails with -14007 `BUSY` while the lock has an owner.");
 
@@ -362,9 +383,21 @@ public final class RequestFields {
             case RENEW_TOKEN -> List.of(TOKEN);
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);
             case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT);
-            case UNSUBSCRIBE, GET_METADATA -> inChannel();
+            case UNSUBSCRIBE, GET_METADATA, REMOVE_CHANNEL -> inChannel();
             case SET_LOCK ->
-                inChannel(LOCK_NAME, TTL, IF_EXISTS, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY);
+                inChannel(
+                        LOCK_NAME,
+                        TTL,
+                        IF_EXISTS,
+                        LOCK_MAX_HOLD_SECONDS,
+                        MAX_HOLDERS,
+                        RENEWABLE,
+                        TEMPORARY,
+                        MODERATED,
+                        refuse(
+                                "'moderated' and 'temporary' cannot be used together",
+                                set(MODERATED.byDefault(false)),
+                                set(TEMPORARY)));
             case ACQUIRE_LOCK -> acquire();
             case CANCEL_ACQUIRE -> inChannel(LOCK_NAME, ACQUIRE_ID);
             case CHANGE_WAIT -> inChannel(LOCK_NAME, ACQUIRE_ID, PROMOTION);
@@ -391,7 +424,18 @@ public final class RequestFields {
                         MAJOR_REVISION,
                         THEN);
             case REVOKE_LOCK -> inChannel(LOCK_NAME, OWNER, REASON, REVOKED_TOKEN);
-            case GET_LOCK -> inChannel(WITH_QUEUE, ONLY);
+            case GET_LOCK ->
+                inChannel(WITH_QUEUE, ONLY, WHOLE, refuse("'whole' requires 'only'", set(WHOLE), unset(ONLY)));
+            case ADMIT_WAITER -> inChannel(LOCK_NAME, WAITER);
+            case MOVE_WAITER -> inChannel(LOCK_NAME, WAITER, POSITION);
+            case DROP_WAITER ->
+                inChannel(
+                        LOCK_NAME,
+                        DROPPED_WAITER,
+                        ALL,
+                        refuse("'userId' and 'all' cannot be used together", set(DROPPED_WAITER), set(ALL)),
+                        refuse("name the waiter in 'userId', or set 'all'", unset(DROPPED_WAITER), unset(ALL)),
+                        DROP_REASON);
             case REMOVE_LOCK -> inChannel(LOCK_NAME, ONLY_IF_FREE, REMOVED_TOKEN);
             case GET_TICKET -> inChannel(LOCK_NAME, FENCING_TOKEN, AFTER_ACQUIRE);
             case SET_METADATA, UPDATE_METADATA -> write(DATA);
@@ -475,10 +519,16 @@ public final class RequestFields {
         END_LEASE(List.of(KEEP_AFTER_LEASE), List.of()),
         COMMIT_LEASE(List.of(), OF_COMMIT),
         LIST_LOCKS(List.of(NAMES_TO_READ, WITH_QUEUE), List.of()),
-        GET_LOCK(List.of(WITH_QUEUE), List.of()),
-        SET_LOCK(List.of(), List.of(TTL, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY, PUT_IF_EXISTS)),
+        GET_LOCK(List.of(WITH_QUEUE, WHOLE), List.of()),
+        SET_LOCK(
+                List.of(),
+                List.of(TTL, LOCK_MAX_HOLD_SECONDS, MAX_HOLDERS, RENEWABLE, TEMPORARY, MODERATED, PUT_IF_EXISTS)),
         REMOVE_LOCK(List.of(ONLY_IF_FREE, REMOVED_TOKEN), List.of()),
         REVOKE_LOCK(List.of(), List.of(OWNER, REASON, REVOKED_TOKEN)),
+        ADMIT_WAITER(List.of(), List.of(WAITER)),
+        MOVE_WAITER(List.of(), List.of(WAITER, POSITION)),
+        DROP_WAITER(List.of(), List.of(DROPPED_WAITER, ALL, DROP_REASON)),
+        REMOVE_CHANNEL(List.of(), List.of()),
         READ_JOURNAL(List.of(JOURNAL_LOCK, AFTER, LIMIT), List.of()),
         LIST_HOLDS(List.of(JOURNAL_LOCK, FROM_TIME, TO_TIME, AFTER, LIMIT), List.of()),
         READ_STORAGE(List.of(), List.of()),

@@ -7,6 +7,7 @@ import static io.rtmlocks.wire.RequestFields.ATTEMPT;
 import static io.rtmlocks.wire.RequestFields.COMPACT;
 import static io.rtmlocks.wire.RequestFields.CREATE;
 import static io.rtmlocks.wire.RequestFields.DATA;
+import static io.rtmlocks.wire.RequestFields.DROPPED_WAITER;
 import static io.rtmlocks.wire.RequestFields.FENCING_TOKEN;
 import static io.rtmlocks.wire.RequestFields.FEWER_PINGS;
 import static io.rtmlocks.wire.RequestFields.HEARTBEAT_NUMBER;
@@ -23,6 +24,7 @@ import static io.rtmlocks.wire.RequestFields.MAX_HOLD_SECONDS;
 import static io.rtmlocks.wire.RequestFields.MESSAGE;
 import static io.rtmlocks.wire.RequestFields.MIN_HOLD_SECONDS;
 import static io.rtmlocks.wire.RequestFields.MODE;
+import static io.rtmlocks.wire.RequestFields.MODERATED;
 import static io.rtmlocks.wire.RequestFields.NEW_MAX_HOLDERS;
 import static io.rtmlocks.wire.RequestFields.NEW_TTL;
 import static io.rtmlocks.wire.RequestFields.NOTE;
@@ -32,6 +34,7 @@ import static io.rtmlocks.wire.RequestFields.ONLY;
 import static io.rtmlocks.wire.RequestFields.ONLY_IF_FREE;
 import static io.rtmlocks.wire.RequestFields.OWN;
 import static io.rtmlocks.wire.RequestFields.OWNER;
+import static io.rtmlocks.wire.RequestFields.POSITION;
 import static io.rtmlocks.wire.RequestFields.REASON;
 import static io.rtmlocks.wire.RequestFields.RELOAD_MS;
 import static io.rtmlocks.wire.RequestFields.RENEW;
@@ -53,6 +56,8 @@ import static io.rtmlocks.wire.RequestFields.URGENT;
 import static io.rtmlocks.wire.RequestFields.USER_ID;
 import static io.rtmlocks.wire.RequestFields.VALUE;
 import static io.rtmlocks.wire.RequestFields.VISIBLE;
+import static io.rtmlocks.wire.RequestFields.WAITER;
+import static io.rtmlocks.wire.RequestFields.WHOLE;
 import static io.rtmlocks.wire.RequestFields.WITH_HELD;
 import static io.rtmlocks.wire.RequestFields.WITH_LOCK;
 import static io.rtmlocks.wire.RequestFields.WITH_POSITION;
@@ -246,7 +251,14 @@ public final class RequestFrame {
                         new Revocation("", fields.text(REASON)),
                         fields.number(FENCING_TOKEN));
             case REMOVE_LOCK -> remove(channel);
-            case GET_LOCK -> new Request.GetLock(channel, fields.flag(WITH_QUEUE), "", 0, fields.name(ONLY));
+            case GET_LOCK ->
+                new Request.GetLock(channel, fields.flag(WITH_QUEUE), "", 0, fields.name(ONLY), fields.flag(WHOLE));
+            case REMOVE_CHANNEL -> new Request.RemoveChannel(channel, 0);
+            case ADMIT_WAITER -> new Request.AdmitWaiter(channel, lockName(), fields.name(WAITER));
+            case MOVE_WAITER ->
+                new Request.MoveWaiter(channel, lockName(), fields.name(WAITER), fields.number(POSITION));
+            case DROP_WAITER ->
+                new Request.DropWaiter(channel, lockName(), fields.name(DROPPED_WAITER), fields.text(REASON));
             case GET_TICKET -> new Request.GetLock(channel, false, lockName(), fields.number(FENCING_TOKEN));
             case GET_METADATA -> new Request.GetMetadata(channel);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA -> write(channel);
@@ -268,7 +280,8 @@ public final class RequestFrame {
                 fields.limit(LOCK_MAX_HOLD_SECONDS),
                 fields.limit(MAX_HOLDERS),
                 -fields.choice(RENEWABLE),
-                fields.flag(TEMPORARY));
+                fields.flag(TEMPORARY),
+                fields.choice(MODERATED));
     }
 
     private Request acquire(ChannelKey channel) {

@@ -46,6 +46,9 @@ public final class RightsMatrix {
             Map.entry(Operation.RELEASE_LOCK, "release"),
             Map.entry(Operation.COMMIT_LOCK, "release"),
             Map.entry(Operation.REVOKE_LOCK, "revoke"),
+            Map.entry(Operation.ADMIT_WAITER, "revoke"),
+            Map.entry(Operation.MOVE_WAITER, "revoke"),
+            Map.entry(Operation.DROP_WAITER, "revoke"),
             Map.entry(Operation.REMOVE_LOCK, "remove"),
             Map.entry(Operation.GET_METADATA, "storage.read"),
             Map.entry(Operation.SET_METADATA, "storage.write"),
@@ -119,6 +122,9 @@ public final class RightsMatrix {
             case COMMIT_LOCK -> new Request.CommitLock(ROOM, DOOR, 0, List.of(), new Commit(List.of(), -1, false));
             case REVOKE_LOCK -> Requests.revoke(ROOM, DOOR);
             case REMOVE_LOCK -> new Request.RemoveLock(ROOM, DOOR, false);
+            case ADMIT_WAITER -> new Request.AdmitWaiter(ROOM, DOOR, "bob");
+            case MOVE_WAITER -> new Request.MoveWaiter(ROOM, DOOR, "bob", 1);
+            case DROP_WAITER -> new Request.DropWaiter(ROOM, DOOR, "", "");
             case GET_METADATA -> new Request.GetMetadata(ROOM);
             default -> new Request.WriteMetadata(ROOM, operation, items, -1, new Request.LockGuard("", 0, false, ""));
         };

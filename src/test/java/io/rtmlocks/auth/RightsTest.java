@@ -86,14 +86,28 @@ class RightsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            room=remove,storage.write              | true
+            room=remove room/*=storage.write       | true
+            room=remove                            | false
+            room=storage.write                     | false
+            room/seat-*=remove room=storage.write  | false
+            """)
+    void removingAChannel_needsTwoRightsForAllOfIt(String rules, boolean isAllowed) {
+        Request remove = new Request.RemoveChannel(new ChannelKey(ChannelType.MESSAGE, "room"), 0);
+
+        assertThat(Rights.of(List.of(rules.split(" "))).allowsRequest(remove)).isEqualTo(isAllowed);
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "subscribe, SUBSCRIBE",
         "get, GET_LOCK",
         "set, SET_LOCK",
         "acquire, ACQUIRE_LOCK CANCEL_ACQUIRE CHANGE_WAIT GET_TICKET ASK_FOR_LOCK",
         "release, RELEASE_LOCK COMMIT_LOCK",
-        "revoke, REVOKE_LOCK",
-        "remove, REMOVE_LOCK",
+        "revoke, REVOKE_LOCK ADMIT_WAITER MOVE_WAITER DROP_WAITER",
+        "remove, REMOVE_LOCK REMOVE_CHANNEL",
         "storage.read, GET_METADATA",
         "storage.write, SET_METADATA UPDATE_METADATA REMOVE_METADATA"
     })

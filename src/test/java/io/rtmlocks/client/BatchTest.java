@@ -76,8 +76,11 @@ class BatchTest {
 
     @Test
     void writesOfOneChannel_areAllStored() {
-        run(2_000, i -> client.request(
-                "setChannelMetadata", Map.of("channel", "orders", "data", List.of(Map.of("key", "k", "value", "v" + i)))));
+        run(
+                2_000,
+                i -> client.request(
+                        "setChannelMetadata",
+                        Map.of("channel", "orders", "data", List.of(Map.of("key", "k", "value", "v" + i)))));
     }
 
     @Test
@@ -115,7 +118,8 @@ class BatchTest {
         node.loop.advance(STEP_MILLIS);
         allowance = Math.min(BURST, allowance + perSecond * STEP_MILLIS / 1_000.0);
         if (node.loop.nowMillis() % 1_000 == 0) {
-            node.say(new JsonObject(Map.of("event", "heartbeat", "n", heartbeats + 1, "acked", heartbeats++, "quorum", true)));
+            node.say(new JsonObject(
+                    Map.of("event", "heartbeat", "n", heartbeats + 1, "acked", heartbeats++, "quorum", true)));
         }
         List<JsonObject> arrived = new ArrayList<>();
         for (JsonObject frame = node.poll(); frame != null; frame = node.poll()) {

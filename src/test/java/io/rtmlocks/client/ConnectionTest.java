@@ -57,7 +57,8 @@ class ConnectionTest {
 
     @Test
     void byDefault_clientsOfOneBuilderSpreadOverTheNodes() {
-        ClientBuilder builder = LocksClient.builder("ws://a", "alice").url("ws://b").url("ws://c");
+        ClientBuilder builder =
+                LocksClient.builder("ws://a", "alice").url("ws://b").url("ws://c");
         Random random = new Random(1);
         List<String> firstHosts = new ArrayList<>();
         for (int i = 0; i < 90; i++) {

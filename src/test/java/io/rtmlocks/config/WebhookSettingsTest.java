@@ -87,10 +87,12 @@ class WebhookSettingsTest {
         JournalSettings journal = Objects.requireNonNull(limits.journal());
 
         assertThat(List.of("docs/2024 x", "docs 2024", "a/b c", "a/b d", "room-1 stage", "room-1 shape"))
-                .filteredOn(lock -> journal.covers(new ChannelKey(ChannelType.MESSAGE, lock.split(" ", -1)[0]), lock.split(" ", -1)[1]))
+                .filteredOn(lock -> journal.covers(
+                        new ChannelKey(ChannelType.MESSAGE, lock.split(" ", -1)[0]), lock.split(" ", -1)[1]))
                 .containsExactly("docs/2024 x", "a/b c", "room-1 stage");
         assertThat(journal.webhooks())
-                .containsExactly(new JournalSettings.Webhook("shop", List.of(), true, true, List.of(LockPath.pattern("room-*/stage"))));
+                .containsExactly(new JournalSettings.Webhook(
+                        "shop", List.of(), true, true, List.of(LockPath.pattern("room-*/stage"))));
         assertThat(limits.forVersion(FormatVersion.SHARED_HOLDS - 1).journal())
                 .as("what replicas without patterns for locks understand")
                 .isEqualTo(new JournalSettings(

@@ -133,7 +133,9 @@ class AsyncApiTest {
         assertThat(describedCauses())
                 .isEqualTo(stringsOfAll(ErrorCause.values(), Enum::name))
                 .containsAll(stringsOfAll(Rejection.Cause.values(), Enum::name));
-        assertThat(API.allowed("lockChange", "cause")).isEqualTo(stringsOfAll(LockEvent.Cause.values(), Enum::name));
+        Set<String> causesOfEnds = new TreeSet<>(API.allowed("lockChange", "cause"));
+        causesOfEnds.addAll(API.allowed("lockLost", "cause"));
+        assertThat(causesOfEnds).isEqualTo(stringsOfAll(LockEvent.Cause.values(), Enum::name));
     }
 
     /**

@@ -204,7 +204,9 @@ class PageTokensTest {
                     CANCEL_ACQUIRE,
                     ASK_FOR_LOCK,
                     REVOKE_LOCK,
-                    REMOVE_LOCK -> List.of(plain);
+                    REMOVE_LOCK,
+                    REMOVE_CHANNEL -> List.of(plain);
+            case ADMIT_WAITER, MOVE_WAITER, DROP_WAITER -> List.of(JsonObject.of("userId", "bob", "position", 1));
             case SET_LOCK -> settings();
             case ACQUIRE_LOCK, CHANGE_WAIT -> acquires();
             case RELEASE_LOCK, COMMIT_LOCK, GET_TICKET ->
@@ -252,6 +254,11 @@ class PageTokensTest {
                 settings().stream().map(body -> new Call("PUT", lock, body)).toList();
             case REMOVE_LOCK -> List.of(new Call("DELETE", lock, null));
             case REVOKE_LOCK -> List.of(new Call("POST", lock + "/revoke", null));
+            case ADMIT_WAITER -> List.of(new Call("POST", lock + "/admit", JsonObject.of("userId", "bob")));
+            case MOVE_WAITER ->
+                List.of(new Call("POST", lock + "/move", JsonObject.of("userId", "bob", "position", 1)));
+            case DROP_WAITER -> List.of(new Call("POST", lock + "/drop", JsonObject.of("all", true)));
+            case REMOVE_CHANNEL -> List.of(new Call("DELETE", channel, null));
             case READ_JOURNAL -> List.of(new Call("GET", channel + "/journal", null));
             case LIST_HOLDS -> List.of(new Call("GET", channel + "/journal/holds", null));
             case READ_STORAGE -> List.of(new Call("GET", channel + "/storage", null));

@@ -90,7 +90,7 @@ class PartialLoginTest {
         long epoch = Awaitility.await()
                 .until(this::announcedEpochs, epochs -> epochs.size() == 2)
                 .get(1);
-        Effect.Loss loss = new Effect.Loss(CHANNEL, "l", TOKEN, LockEvent.Cause.OFFLINE, 2, null, 0);
+        Effect.Loss loss = new Effect.Loss(CHANNEL, "l", TOKEN, LockEvent.Cause.OFFLINE, 2, null, 0, false);
         gateway.deliver(2, nextBatch, new Effect.LockLost("node.n", alice.sessionId, loss));
         gateway.deliver(
                 2,

@@ -125,7 +125,8 @@ class SessionResumeTest {
         long releaseId = alice.send("releaseLock", "channel", "c", "lockName", "l");
         long epoch = awaitCommand(Command.SessionOnline.class, each -> true).epoch();
         Reply released = new Reply.Released(GatewayWithFakeShards.CHANNEL, "l");
-        Effect.Loss loss = new Effect.Loss(GatewayWithFakeShards.CHANNEL, "k", 7, LockEvent.Cause.REMOVED, 1, null, 0);
+        Effect.Loss loss =
+                new Effect.Loss(GatewayWithFakeShards.CHANNEL, "k", 7, LockEvent.Cause.REMOVED, 1, null, 0, false);
         alice.ignoreHeartbeats();
         gateway.deliver(1, 0, resumed(alice, epoch, List.of()));
         gateway.deliver(

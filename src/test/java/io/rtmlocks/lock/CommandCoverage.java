@@ -72,6 +72,9 @@ final class CommandCoverage {
             LockEvent event = published.event();
             return event.cause() == null ? Stream.of(event.type()) : Stream.of(event.type(), event.cause());
         }
+        if (effect instanceof Effect.LockLost lost && lost.loss().cause() == LockEvent.Cause.CHANNEL_REMOVED) {
+            return Stream.of(lost.loss().cause());
+        }
         return effect instanceof Effect.Replied replied
                 ? constants(replied.stampedReply().reply())
                 : Stream.empty();

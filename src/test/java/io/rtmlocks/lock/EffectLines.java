@@ -188,6 +188,14 @@ final class EffectLines implements EffectVisitor {
     }
 
     @Override
+    public void channelRemoved(Effect.ChannelRemoved effect) {
+        lines.addAll(withChannel(line("* channel removed"), effect.channel())
+                .number("seq", effect.seq())
+                .number("majorRevision", effect.storage().majorRevision())
+                .lines());
+    }
+
+    @Override
     public void positionReported(Effect.PositionReported effect) {
         QueueView.WaiterPosition position = effect.position();
         FieldText line = toSession(position.gateway(), position.sessionId(), "WAITING");

@@ -37,6 +37,8 @@ public interface EffectVisitor {
             sessionTakenOver(it);
         } else if (effect instanceof Effect.ChannelEvent it) {
             eventPublished(it);
+        } else if (effect instanceof Effect.ChannelRemoved it) {
+            channelRemoved(it);
         } else if (effect instanceof Effect.PositionReported it) {
             positionReported(it);
         } else if (effect instanceof Effect.QueueChanged it) {
@@ -77,6 +79,8 @@ public interface EffectVisitor {
     void sessionTakenOver(Effect.SessionTransferred effect);
 
     void eventPublished(Effect.ChannelEvent effect);
+
+    void channelRemoved(Effect.ChannelRemoved effect);
 
     void positionReported(Effect.PositionReported effect);
 

@@ -72,13 +72,19 @@ final class JournalCommands {
 
     private static JournalSettings settings(ScriptLine line) {
         List<String> patterns = List.of(line.word().split(","));
-        List<Glob> channels = patterns.stream().filter(each -> !each.contains("/")).map(Glob::parse).toList();
-        List<LockPattern> locks = patterns.stream().filter(each -> each.contains("/")).map(LockPath::pattern).toList();
+        List<Glob> channels = patterns.stream()
+                .filter(each -> !each.contains("/"))
+                .map(Glob::parse)
+                .toList();
+        List<LockPattern> locks = patterns.stream()
+                .filter(each -> each.contains("/"))
+                .map(LockPath::pattern)
+                .toList();
         List<JournalSettings.Webhook> webhooks = Stream.of(
                         line.option("webhooks", "").split(","))
                 .filter(name -> !name.isEmpty())
-                .map(name ->
-                        new JournalSettings.Webhook(name.replace(":ends", ""), channels, !name.endsWith(":ends"), true, locks))
+                .map(name -> new JournalSettings.Webhook(
+                        name.replace(":ends", ""), channels, !name.endsWith(":ends"), true, locks))
                 .toList();
         String keep = line.optionOrNull("keep");
         String bytes = line.optionOrNull("bytes");
@@ -89,7 +95,7 @@ final class JournalCommands {
                 webhooks,
                 keep == null,
                 bytes == null,
- locks);
+                locks);
     }
 
     private JournalQuery query(String verb, ScriptLine line) {

@@ -159,7 +159,8 @@ class JournalPropertyTest {
         /** Whoever reads a whole channel gets the events of those locks that the settings name. */
         private static boolean recordsAnyLock(@Nullable JournalSettings settings, ChannelKey channel) {
             return settings != null
-                    && settings.patterns().stream().anyMatch(each -> each.channel().matches(channel.name()));
+                    && settings.patterns().stream()
+                            .anyMatch(each -> each.channel().matches(channel.name()));
         }
 
         private List<JournalEntry> entries() {
@@ -283,7 +284,8 @@ class JournalPropertyTest {
                     && (hold.end() == null || hold.end().utcMillis() >= fromMillis);
             assertThat(found).doesNotHaveDuplicates().allMatch(isWanted);
             if (page.cursor() != null && page.covers(period)) {
-                Stream<Hold> recorded = lasting().filter(hold -> table.journal().covers(hold.channel(), hold.lockName()));
+                Stream<Hold> recorded =
+                        lasting().filter(hold -> table.journal().covers(hold.channel(), hold.lockName()));
                 Stream.concat(recordedEnds.stream(), recorded).filter(isWanted).forEach(hold -> {
                     seen.add("holds");
                     assertThat(found).contains(hold);

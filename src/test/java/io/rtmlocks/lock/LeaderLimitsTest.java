@@ -27,7 +27,7 @@ class LeaderLimitsTest {
     private static final Moment NOW = new Moment(1_800_000_000_000L, 1_000);
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     private static final TableLimits NARROW =
-            new TableLimits(20, 40, 30, 1, 1, 1, 1, 1, 4, 3, 1_000, 60_000, 2, null, 0, 0);
+            new TableLimits(20, 40, 30, 1, 1, 1, 1, 1, 4, 3, 1_000, 60_000, 2, null, 0, 0, null);
 
     @Test
     void differentLocalLimits_replicasStayEqualUnderOneLeader() {

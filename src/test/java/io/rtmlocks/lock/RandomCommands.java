@@ -8,6 +8,8 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.ExpirySettings;
+import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Metadata;
@@ -18,6 +20,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.UserBlock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +47,11 @@ final class RandomCommands {
     private static final int PERCENT = 100;
     private static final int BLOCK_ONE_IN = 150;
     private static final int LEADER_CHANGE_ONE_IN = 150;
+
+    private static final List<ExpirySettings.Rule> RULES = List.of(
+            new ExpirySettings.Rule(Glob.ANY, 10_000),
+            new ExpirySettings.Rule(Glob.parse("c0"), 30_000),
+            new ExpirySettings.Rule(Glob.parse("*1"), 15_000));
 
     private record SentRequest(String session, long requestId, Request request) {}
 
@@ -173,6 +181,9 @@ final class RandomCommands {
         if (random.nextInt(BLOCK_ONE_IN) == 0) {
             return block(chance(80) ? config.userOf(session) : "shop");
         }
+        if (chance(6) && option("expiry", 30)) {
+            return expiry();
+        }
         if (chance(25) && option("calls", 50)) {
             return calls.isEmpty() || chance(70) ? newCall(session) : followUp(recent(calls));
         }
@@ -197,6 +208,19 @@ final class RandomCommands {
             return new Command.ReadChannel(random.nextInt(3), kinds, chance(50), chance(50), random.nextInt(3));
         }
         return dice < 9 ? offlineOrLogout(session) : dice < 12 ? new Command.Tick() : request(session);
+    }
+
+    /** Other rules of expiry, or what the leader reports, whether or not it is true. */
+    private Command expiry() {
+        if (chance(80)) {
+            List<ChannelKey> some =
+                    config.channels().stream().filter(any -> chance(70)).toList();
+            return chance(80) ? new Command.ChannelsExpired(some) : new Command.ChannelsUsed(some);
+        }
+        List<ExpirySettings.Rule> rules =
+                RULES.stream().filter(any -> chance(60)).toList();
+        TableLimits limits = config.limits().withExpiry(rules.isEmpty() ? null : new ExpirySettings(rules, chance(85)));
+        return new Command.LimitsChanged(journals.withJournal(limits));
     }
 
     /** Mostly a new sign-out; else one that is repeated, late or lifted. */
@@ -355,6 +379,9 @@ final class RandomCommands {
     private Request randomRequest(String session) {
         ChannelKey channel = pick(config.channels());
         String lock = pick(config.locks());
+        if (chance(config.stage().isEmpty() ? 3 : 20)) {
+            return ofHost(channel, config.stage().isEmpty() || chance(10) ? lock : config.stage());
+        }
         if (chance(config.extraAcquirePercent())) {
             return acquire(channel, lock);
         }
@@ -380,10 +407,28 @@ final class RandomCommands {
             long hold = option("holdOfLock", 30) ? random.nextLong(-1, 90) : 0;
             long fixedHold = option("fixed", 50) ? pick(List.of(1, 1, 1, -1)) : 0;
             long seats = chance(50) ? 0 : random.nextLong(-1, 4);
+            long moderation = lock.equals(config.stage()) && chance(80) ? 1 : chance(90) ? 0 : pick(List.of(1, -1));
+            boolean isTemporary = moderation == 0 && option("temporary", 40);
             return new Request.SetLock(
-                    channel, lock, ttl, keep, update, hold, seats, fixedHold, option("temporary", 40));
+                    channel, lock, ttl, keep, update, hold, seats, fixedHold, isTemporary, moderation);
         }
         return dice < 75 ? lessFrequentRequest(dice, channel, lock) : write(dice, session, channel, lock);
+    }
+
+    private Request ofHost(ChannelKey channel, String lock) {
+        String userId = config.userOf(pick(config.sessions()));
+        int dice = random.nextInt(PERCENT);
+        if (dice < 15) {
+            return new Request.SetLock(channel, lock, 0, false, true, 0, pick(List.of(0, 0, 1, 2, 3)), 0, false, 1);
+        } else if (dice < 55) {
+            return new Request.AdmitWaiter(channel, lock, userId);
+        } else if (dice < 80) {
+            return new Request.MoveWaiter(channel, lock, userId, random.nextLong(1, 5));
+        } else if (dice < (config.stage().isEmpty() ? 88 : 96)) {
+            return new Request.DropWaiter(channel, lock, chance(75) ? userId : "", chance(50) ? "" : "time is up");
+        }
+        return new Request.RemoveChannel(
+                channel, chance(60) ? 0 : utcOffsetMillis + monotonicMillis - random.nextLong(20_000));
     }
 
     /** No fencing token, or that of a recent grant of this lock, which may have ended. */
@@ -415,7 +460,7 @@ final class RandomCommands {
         if (dice < 70) {
             long token = grants.isEmpty() || chance(70) ? 0 : pick(grants).token;
             return chance(70)
-                    ? new Request.GetLock(channel, chance(80), "", 0, flag ? lock : "")
+                    ? new Request.GetLock(channel, chance(80), "", 0, flag ? lock : "", flag && otherFlag)
                     : new Request.GetLock(channel, false, lock, token);
         }
         return dice < 73
@@ -431,11 +476,12 @@ final class RandomCommands {
         boolean mayWait = chance(80);
         long timeout = chance(50) ? 0 : random.nextLong(1, 30) * 1_000;
         boolean withPosition = chance(40);
-        boolean create = chance(70);
+        boolean create = chance(lock.equals(config.stage()) ? 5 : 70);
         long ttl = ttl();
         long hold = option("maxHold", 20) ? random.nextLong(1, 120) : 0;
         boolean isShared = option("shared", 40);
-        List<String> list = option("list", 40) ? randomList(lock) : List.of();
+        boolean mayBeList = !lock.equals(config.stage()) || chance(10);
+        List<String> list = mayBeList && option("list", 40) ? randomList(lock) : List.of();
         boolean withWaiters = chance(40);
         long maxHolders = chance(60) ? 0 : random.nextLong(1, 4);
         Request.TakeOverTerms takeOver = isShared || !list.isEmpty() || !option("takeOver", 30) ? null : takeOver();

@@ -78,8 +78,8 @@ final class RandomJournals {
         }
         List<JournalSettings.Webhook> webhooks = WEBHOOKS.stream()
                 .filter(name -> random.nextInt(5) > 0)
-                .map(name ->
-                        new JournalSettings.Webhook(name, patterns(), random.nextInt(4) > 0, random.nextInt(8) > 0, lockPatterns()))
+                .map(name -> new JournalSettings.Webhook(
+                        name, patterns(), random.nextInt(4) > 0, random.nextInt(8) > 0, lockPatterns()))
                 .toList();
         return limits.withJournal(new JournalSettings(
                 patterns(),
@@ -92,7 +92,10 @@ final class RandomJournals {
     }
 
     private List<LockPattern> lockPatterns() {
-        return Stream.of("c0/*", "c*/" + config.locks().get(0), "c1/" + config.locks().get(config.locks().size() - 1))
+        return Stream.of(
+                        "c0/*",
+                        "c*/" + config.locks().get(0),
+                        "c1/" + config.locks().get(config.locks().size() - 1))
                 .filter(any -> random.nextInt(3) == 0)
                 .map(LockPath::pattern)
                 .toList();

@@ -136,7 +136,8 @@ final class RandomRun {
         List<Effect> effects = apply(table, step);
         List<Effect> filteredEffects = effectFilter.apply(effects);
         if (checks.contains(Check.INVARIANTS)) {
-            observedState.observe(new AppliedCommand(step.moment(), step.command(), filteredEffects, table.version()), invariants);
+            observedState.observe(
+                    new AppliedCommand(step.moment(), step.command(), filteredEffects, table.version()), invariants);
         }
         if (checks.contains(Check.ORACLE)) {
             compareWithOracle(step, filteredEffects);

@@ -45,7 +45,8 @@ class ReplyCacheTest {
             1_000,
             null,
             0,
-            0);
+            0,
+            null);
 
     private final Map<Long, Snapshot.CachedReply> expected = new LinkedHashMap<>();
     private final TableClock clock = new TableClock();

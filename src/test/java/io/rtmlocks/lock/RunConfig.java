@@ -26,11 +26,12 @@ record RunConfig(
     private static final int LARGE_ONE_IN = 8;
     private static final int CROWDED_ONE_IN = 3;
     private static final int BUDGET_ONE_IN = 4;
+    private static final int STAGE_ONE_IN = 3;
     private static final int SESSIONS_PER_USER = 2;
     private static final TableLimits NARROW =
-            new TableLimits(10, 40, 15, 2, 2, 2, 1, 2, 24, 12, 60_000, 300_000, 2, null, 1, 30);
+            new TableLimits(10, 40, 15, 2, 2, 2, 1, 2, 24, 12, 60_000, 300_000, 2, null, 1, 30, null);
     private static final TableLimits FEW_PLACES = new TableLimits(
-            10, 300, 10, 2_000, 4, 2_000, 2_000, 250_000, 16_384, 4_000, 60_000, 300_000, 1_000, null, 1, 60);
+            10, 300, 10, 2_000, 4, 2_000, 2_000, 250_000, 16_384, 4_000, 60_000, 300_000, 1_000, null, 1, 60, null);
 
     static RunConfig of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -70,6 +71,11 @@ record RunConfig(
         boolean isOdd = (monotonicMillis & 1) == 1;
         TableLimits wide = (monotonicMillis & 2) == 0 ? TableLimits.STANDARD : FEW_PLACES;
         return isOdd == limits.equals(NARROW) ? wide : NARROW;
+    }
+
+    /** The lock that sessions mostly moderate, and do not create by acquiring it. Only some runs have one; else the name is empty. */
+    String stage() {
+        return seed % STAGE_ONE_IN == 1 ? locks.get(locks.size() - 1) : "";
     }
 
     /** Each user has two sessions, or four in a crowded run. */

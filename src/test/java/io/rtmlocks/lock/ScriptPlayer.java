@@ -2,8 +2,11 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.ExpirySettings;
+import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Request;
@@ -29,6 +32,8 @@ import java.util.stream.Stream;
  * leader 0s locksPerChannelMax=2  a new leader with other limits
  * settings locksPerChannelMax=2   other limits under the same leader
  * quota bytes=0 atShare=bob       another part of the state budget; also userBytes, spareReplyBytes and keyBytes
+ * expiry c*:60s,d:90s disputed    the rules of expiry, or none
+ * watched c,d | expire c,d        the leader records subscribers of these channels, or finds them expired
  * tick                            runs the timers that are due
  * restore                         replaces the table by one restored from its snapshot
  * backup                          the same, as from a backup
@@ -82,6 +87,9 @@ final class ScriptPlayer {
                 apply(new Command.ReadChannel(
                         1, new Request.Subscribe(line.channel(), true, false, false), false, false, 0));
             case "find" -> apply(new Command.FindSessions(1, List.of(line.word().split(","))));
+            case "expiry" -> changeExpiry(line.word(), !line.flag("disputed"));
+            case "watched" -> apply(new Command.ChannelsUsed(channelsIn(line.word())));
+            case "expire" -> apply(new Command.ChannelsExpired(channelsIn(line.word())));
             case "tick" -> apply(new Command.Tick());
             case "restore" -> restore();
             case "backup" -> restoreBackup();
@@ -137,6 +145,22 @@ final class ScriptPlayer {
     private void changeSettings(Map<String, String> changes) {
         limits = ChangedLimits.of(limits, changes);
         apply(new Command.LimitsChanged(limits));
+    }
+
+    private void changeExpiry(String list, boolean isAgreed) {
+        List<ExpirySettings.Rule> rules = Stream.of(list.split(","))
+                .filter(rule -> !rule.equals("none"))
+                .map(rule -> rule.split(":"))
+                .map(parts -> new ExpirySettings.Rule(Glob.parse(parts[0]), ScriptLine.millis(parts[1])))
+                .toList();
+        limits = limits.withExpiry(rules.isEmpty() ? null : new ExpirySettings(rules, isAgreed));
+        apply(new Command.LimitsChanged(limits));
+    }
+
+    private static List<ChannelKey> channelsIn(String list) {
+        return Stream.of(list.split(","))
+                .map(name -> new ChannelKey(ChannelType.MESSAGE, name))
+                .toList();
     }
 
     /** What a script does not name is out of reach. */

@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  *                                     online knows=1 after the block with that stamp
  * evicted                             reason=spam by=Maria: an operator ends the session
  * blocked 1 | unblocked 2             for=1h reason=spam by=Maria: the user is signed out, with this stamp in seconds
- * setLock L                           ttl= keep update temporary hold=60 seats=3 fixed=1 (-1 for no limit)
+ * setLock L                           ttl= keep update temporary hold=60 seats=3 fixed=1 (-1 for no limit) moderated=1
+ * admitWaiter L bob | moveWaiter L bob 2 | dropWaiter L user=bob reason=spam, or without a user for all
+ * removeChannel                       unusedSince=60, in seconds since the start of the script
  * acquireLock L                       retry timeout=5s withPosition create ttl= seats=3 hold=60 shared withWaiters
  *                                     keep=900 minHold=60 note=typo atMost=4 takeOver own notice=20 reason=lunch
  *                                     keepsTimes name=Alice
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * cancelAcquire L | removeLock L      acquire=3 | onlyIfFree
  * releaseLock L | revokeLock L        token=t1 acquire=3 to=bob keep | token=t1 owner=bob reason=break by=Maria
  * getTicket L                         token=t1
- * getLock | subscribe | unsubscribe   withQueue only=L | noLock withStorage withQueue
+ * getLock | subscribe | unsubscribe   withQueue only=L whole | noLock withStorage withQueue
  * setChannelMetadata k:v k:v@3        major= lock=L token=t1 shared; update… alike; remove… k k@3, or nothing for all
  * getChannelMetadata
  * commitLock L k:v k:v@3              token=t1 major= remove
@@ -186,7 +188,13 @@ final class SessionCommands {
                         line.number("hold", 0),
                         line.number("seats", 0),
                         line.number("fixed", 0),
-                        line.flag("temporary"));
+                        line.flag("temporary"),
+                        line.number("moderated", 0));
+            case "admitWaiter" -> new Request.AdmitWaiter(channel, line.word(), line.word());
+            case "moveWaiter" -> new Request.MoveWaiter(channel, line.word(), line.word(), Long.parseLong(line.word()));
+            case "dropWaiter" ->
+                new Request.DropWaiter(channel, line.word(), line.option("user", ""), line.option("reason", ""));
+            case "removeChannel" -> new Request.RemoveChannel(channel, stampMillis(line.number("unusedSince", 0)));
             case "acquireLock" -> acquire(channel, line);
             case "askForLock" -> new Request.AskForLock(channel, line.word(), line.option("message", ""));
             case "cancelAcquire" -> new Request.CancelAcquire(channel, line.word(), line.number("acquire", 0));
@@ -211,7 +219,9 @@ final class SessionCommands {
             case "revokeLock" -> revoke(channel, line);
             case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"), token(line));
             case "getTicket" -> new Request.GetLock(channel, false, line.word(), token(line));
-            case "getLock" -> new Request.GetLock(channel, line.flag("withQueue"), "", 0, line.option("only", ""));
+            case "getLock" ->
+                new Request.GetLock(
+                        channel, line.flag("withQueue"), "", 0, line.option("only", ""), line.flag("whole"));
             case "subscribe" ->
                 new Request.Subscribe(channel, !line.flag("noLock"), line.flag("withStorage"), line.flag("withQueue"));
             case "unsubscribe" -> new Request.Unsubscribe(channel);

@@ -30,8 +30,8 @@ class EffectRouterTest {
     private static final int SUBSCRIBERS = 1_000;
     private static final int GATEWAYS = 3;
     private static final long STREAM = 7;
-    private static final Effect LOCK_LOST =
-            new Effect.LockLost("g0", "s", new Effect.Loss(CHANNEL, "l", 1, LockEvent.Cause.REVOKED, 1, null, 0));
+    private static final Effect LOCK_LOST = new Effect.LockLost(
+            "g0", "s", new Effect.Loss(CHANNEL, "l", 1, LockEvent.Cause.REVOKED, 1, null, 0, false));
     private static final Effect STORAGE_EVENT =
             new Effect.StorageEventPublished(new StorageEvent(false, CHANNEL, 1, Map.of(), "u", 1));
 

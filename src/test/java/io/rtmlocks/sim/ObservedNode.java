@@ -129,7 +129,8 @@ public final class ObservedNode extends SimulatedNode {
                 1_000,
                 null,
                 0,
-                0);
+                0,
+                null);
     }
 
     /** Records what each replica applies before the shard gets it. */

@@ -69,8 +69,10 @@ final class Contenders implements AutoCloseable {
                     kind == Kind.JAVASCRIPT_OVER_HTTP));
             return user;
         }
-        ClientBuilder builder =
-                LocksClient.builder(urls.get(0), user).shuffleUrls(false).token(token).sslContext(tls);
+        ClientBuilder builder = LocksClient.builder(urls.get(0), user)
+                .shuffleUrls(false)
+                .token(token)
+                .sslContext(tls);
         urls.stream().skip(1).forEach(builder::url);
         LocksClient client = builder.connect();
         javaClients.put(user, client);

@@ -59,7 +59,10 @@ final class JournalActions {
         return switch (page.outcome()) {
             case FOUND -> Response.of(page::describeResult);
             case NO_JOURNAL ->
-                throw refusal(HTTP_NOT_FOUND, page, "the channel or lock has no journal: add it to journal.channels or journal.locks");
+                throw refusal(
+                        HTTP_NOT_FOUND,
+                        page,
+                        "the channel or lock has no journal: add it to journal.channels or journal.locks");
             case CURSOR_EXPIRED ->
                 throw refusal(
                         HTTP_GONE, page, "the journal has dropped events after this cursor: start again without one");

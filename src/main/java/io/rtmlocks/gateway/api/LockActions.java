@@ -4,6 +4,8 @@ package io.rtmlocks.gateway.api;
 import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
 import static io.rtmlocks.wire.RequestFields.NAMES_TO_READ;
 import static io.rtmlocks.wire.RequestFields.PUT_IF_EXISTS;
+import static io.rtmlocks.wire.RequestFields.WHOLE;
+import static io.rtmlocks.wire.RequestFields.WITH_QUEUE;
 
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.LockView;
@@ -11,6 +13,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.CallFields;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -56,9 +59,9 @@ final class LockActions {
 
     /** @param name empty for all locks */
     private static Future<List<LockView>> read(ApiCall call, String name) throws BadFrameException {
-        Request.GetLock all = (Request.GetLock) call.fields().toRequest(Operation.GET_LOCK);
-        return call.read(call.authorize(new Request.GetLock(all.channel(), all.withQueue(), "", 0, name)))
-                .map(reply -> ((Reply.LockList) reply).locks());
+        CallFields fields = call.fields();
+        Request read = new Request.GetLock(fields.channel(), fields.flag(WITH_QUEUE), "", 0, name, fields.flag(WHOLE));
+        return call.read(call.authorize(read)).map(reply -> ((Reply.LockList) reply).locks());
     }
 
     static Future<Response> set(ApiCall call) throws BadFrameException {
@@ -70,12 +73,9 @@ final class LockActions {
         return call.send(Operation.REMOVE_LOCK).map(Response.NO_CONTENT);
     }
 
-    static Future<Response> revoke(ApiCall call) throws BadFrameException {
-        return call.send(Operation.REVOKE_LOCK).map(Response::of);
-    }
-
-    static Future<Response> readStorage(ApiCall call) throws BadFrameException {
-        return call.send(Operation.GET_METADATA).map(Response::of);
+    /** The action that sends this operation, and responds with its reply. */
+    static Route.Action sending(Operation operation) {
+        return call -> call.send(operation).map(Response::of);
     }
 
     static Future<Response> writeStorage(ApiCall call) throws BadFrameException {

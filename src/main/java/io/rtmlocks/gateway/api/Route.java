@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.api;
 
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.Field;
@@ -35,10 +36,14 @@ record Route(String method, List<String> template, Http fields, Action action) {
             of("GET", LOCK, Http.GET_LOCK, LockActions::get),
             of("PUT", LOCK, Http.SET_LOCK, LockActions::set),
             of("DELETE", LOCK, Http.REMOVE_LOCK, LockActions::remove),
-            of("POST", LOCK + "/revoke", Http.REVOKE_LOCK, LockActions::revoke),
+            of("POST", LOCK + "/revoke", Http.REVOKE_LOCK, LockActions.sending(Operation.REVOKE_LOCK)),
+            of("POST", LOCK + "/admit", Http.ADMIT_WAITER, LockActions.sending(Operation.ADMIT_WAITER)),
+            of("POST", LOCK + "/move", Http.MOVE_WAITER, LockActions.sending(Operation.MOVE_WAITER)),
+            of("POST", LOCK + "/drop", Http.DROP_WAITER, LockActions.sending(Operation.DROP_WAITER)),
+            of("DELETE", "channels/{channel}", Http.REMOVE_CHANNEL, LockActions.sending(Operation.REMOVE_CHANNEL)),
             of("GET", CHANNEL + "journal", Http.READ_JOURNAL, JournalActions::events),
             of("GET", CHANNEL + "journal/holds", Http.LIST_HOLDS, JournalActions::holds),
-            of("GET", CHANNEL + "storage", Http.READ_STORAGE, LockActions::readStorage),
+            of("GET", CHANNEL + "storage", Http.READ_STORAGE, LockActions.sending(Operation.GET_METADATA)),
             of("PATCH", CHANNEL + "storage", Http.WRITE_STORAGE, LockActions::writeStorage),
             of("POST", CHANNEL + "storage/remove", Http.REMOVE_FROM_STORAGE, LockActions::removeFromStorage),
             of("POST", "users/{userId}/sign-out", Http.SIGN_OUT, ApiCall::signOut));

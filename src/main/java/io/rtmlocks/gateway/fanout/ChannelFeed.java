@@ -185,6 +185,21 @@ public final class ChannelFeed {
         readIfDue();
     }
 
+    /**
+     * Fetches a new snapshot for the subscribers, in one read, because the channel was removed. Those that already wait for a snapshot
+     * keep waiting: the shard answers in order, so theirs is newer than the removal.
+     */
+    void onRemoved(StorageEvent emptyStorage) {
+        long pendingRead = readUnderWay;
+        readUnderWay = services.readNumbers.getAsLong();
+        for (Subscriber subscriber : List.copyOf(subscribers)) {
+            subscriber.onStorageChanged(emptyStorage);
+            subscriber.renewIfCurrent();
+        }
+        readUnderWay = pendingRead;
+        readIfDue();
+    }
+
     private void readIfDue() {
         if (waiting.isEmpty() || readUnderWay != NO_READ || isPausing) {
             return;

@@ -60,6 +60,13 @@ public final class ChannelFeeds {
         return feed == null ? 0 : feed.onEvent(event, committedNanos);
     }
 
+    public void onRemoved(Effect.ChannelRemoved removed) {
+        ChannelFeed feed = receiverOf(removed.channel());
+        if (feed != null) {
+            feed.onRemoved(removed.storage());
+        }
+    }
+
     public void onRead(Effect.ChannelRead answer) {
         ChannelFeed feed = receiverOf(answer.snapshot().channel());
         if (feed != null) {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * AWAITING_…      | a snapshot before the shard confirms the session    | STALE           |
  * CURRENT         | the next event                                      | CURRENT         | the event, once it keeps up
  * CURRENT         | an event is missing, or the client is far behind    | STALE           |
+ * CURRENT         | the channel is removed                              | STALE           |
  * not STOPPED     | a new stream, or a new epoch of the session         | STALE           |
  * any             | stop                                                | STOPPED         |
  * </pre>
@@ -146,6 +147,13 @@ final class Subscriber {
         }
     }
 
+    /** Fetches a new snapshot, unless the subscriber is waiting for one anyway. */
+    void renewIfCurrent() {
+        if (state == State.CURRENT) {
+            renew();
+        }
+    }
+
     /** Closes the connection after an unexpected failure, because it is unknown which frames the client has received. */
     void onWriteFailed() {
         ClientSocket socket = session.delivery().socket();
@@ -197,9 +205,7 @@ final class Subscriber {
         owedStorage = null;
         // In the other states, the subscriber already waits for a snapshot. The shard sends that snapshot after this
         // storage event, so it cannot contain older storage.
-        if (state == State.CURRENT) {
-            renew();
-        }
+        renewIfCurrent();
         try (TextFrame frame = new TextFrame(List.of(FrameWriter.event(latest.asSnapshot())))) {
             session.delivery().send(frame);
         }

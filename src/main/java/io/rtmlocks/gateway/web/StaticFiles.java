@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.web;
 
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.ServiceState;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -146,7 +147,7 @@ public final class StaticFiles {
     private void serveDemo(RoutingContext routing) {
         if (routing.normalizedPath().equals(MANUAL)) {
             // The location is relative, because a proxy may add a path.
-            routing.redirect("manual/");
+            routing.redirect("manual/").onFailure(FailureScope.TASK::report);
         } else {
             serve(routing, DEMO_ROOT);
         }

@@ -89,7 +89,8 @@ public final class JournalReader {
      */
     private Journal.Coverage completeOne(List<Journal.Coverage> coverages) {
         return coverages.stream()
-                .filter(each -> !query.lockName().isEmpty() || each.locks().lock().matchesAll())
+                .filter(each ->
+                        !query.lockName().isEmpty() || each.locks().lock().matchesAll())
                 .findFirst()
                 .orElse(coverages.get(coverages.size() - 1));
     }
@@ -133,7 +134,8 @@ public final class JournalReader {
         Iterator<Hold> lasting = lastingHolds
                 .get()
                 .filter(hold -> hold.start().id() > holdId && hold.overlaps(period))
-                .filter(hold -> coverages.stream().anyMatch(each -> each.locks().lock().matches(hold.lockName())))
+                .filter(hold ->
+                        coverages.stream().anyMatch(each -> each.locks().lock().matches(hold.lockName())))
                 .sorted(Comparator.comparingLong(hold -> hold.start().id()))
                 .iterator();
         while (lasting.hasNext() && !isFull()) {

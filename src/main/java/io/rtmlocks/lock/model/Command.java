@@ -20,6 +20,14 @@ public sealed interface Command {
         return "";
     }
 
+    /** The channel that a client's command reads or changes; null for other commands. */
+    default @Nullable ChannelKey channelOfClient() {
+        if (this instanceof ClientRequest client) {
+            return client.request.channel();
+        }
+        return this instanceof ReadChannel read ? read.kinds.channel() : null;
+    }
+
     /** Whether the command changes nothing, so that the leader can answer it without a log entry, see {@code LockTable.read}. */
     default boolean isReadOnly() {
         return false;
@@ -58,6 +66,10 @@ public sealed interface Command {
         void webhookDelivered(WebhookDelivered command);
 
         void webhookSkipped(WebhookSkipped command);
+
+        void channelsUsed(ChannelsUsed command);
+
+        void channelsExpired(ChannelsExpired command);
     }
 
     /**
@@ -327,6 +339,24 @@ public sealed interface Command {
         @Override
         public void accept(Visitor visitor) {
             visitor.webhookSkipped(this);
+        }
+    }
+
+    /** These channels have subscribers, of whom only the leader knows. See {@code ChannelUses}. */
+    @Since(22)
+    record ChannelsUsed(List<ChannelKey> channels) implements Command {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.channelsUsed(this);
+        }
+    }
+
+    /** The leader has found these channels expired. The table removes those that still are. */
+    @Since(22)
+    record ChannelsExpired(List<ChannelKey> channels) implements Command {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.channelsExpired(this);
         }
     }
 

@@ -63,7 +63,9 @@ public enum Demand {
             case ACQUIRE_LOCK -> sender.owns(channel, request.lockName()) ? KEEPS : GROWTH;
             // A client reads its own lock to confirm that it is still the owner.
             case GET_LOCK ->
-                request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
+                request instanceof Request.GetLock read && !read.isWhole() && sender.owns(channel, read.only())
+                        ? KEEPS
+                        : OTHER;
             // Always exempt from limits. A client would retry a refused unsubscribe, and the retry could undo a later
             // subscribe. The exemption is harmless, because executing the request costs no more than refusing it.
             case UNSUBSCRIBE -> KEEPS;

@@ -237,6 +237,15 @@ public sealed interface Effect {
     /** The storage of the channel changed. */
     record StorageEventPublished(StorageEvent event) implements ChannelEvent {}
 
+    /**
+     * The locks and the storage of a channel are gone. All its subscribers need a new snapshot.
+     *
+     * @param seq the number that the removal takes among the channel's lock events
+     * @param storage the empty storage
+     */
+    @Since(22)
+    record ChannelRemoved(ChannelKey channel, long seq, StorageEvent storage) implements Effect {}
+
     /** The queue of a lock as it is now. The shard's leader sends it some time after {@link QueueChanged}. */
     record QueuePublished(QueueView event) implements ChannelEvent {}
 
@@ -353,6 +362,7 @@ public sealed interface Effect {
      *
      * @param revocation null if the lock was not revoked
      * @param maxHolders the limit that a removed lock had, so that no client creates it again without; otherwise 0
+     * @param isModerated whether the lock is moderated, so that no client joins its queue again unasked
      */
     record Loss(
             ChannelKey channel,
@@ -361,7 +371,8 @@ public sealed interface Effect {
             LockEvent.Cause cause,
             long utcMillis,
             @Nullable Revocation revocation,
-            @Since(22) long maxHolders)
+            @Since(22) long maxHolders,
+            @Since(22) boolean isModerated)
             implements Described {
         @Override
         public void describe(FieldWriter out) {
@@ -370,6 +381,7 @@ public sealed interface Effect {
                     .text("cause", cause.name())
                     .fieldsOf(revocation)
                     .optionalNumber("maxHolders", maxHolders)
+                    .optionalFlag("moderated", isModerated)
                     .number("timestamp", utcMillis);
         }
     }

@@ -39,7 +39,12 @@ public record JournalSettings(
     }
 
     /** Which entries a webhook gets. Its URL and its secrets are not replicated. */
-    public record Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds, @Since(22) List<LockPattern> locks) {
+    public record Webhook(
+            String name,
+            List<Glob> channels,
+            boolean withStarts,
+            boolean withEnds,
+            @Since(22) List<LockPattern> locks) {
 
         public Webhook(String name, List<Glob> channels, boolean withStarts, boolean withEnds) {
             this(name, channels, withStarts, withEnds, List.of());
@@ -60,12 +65,17 @@ public record JournalSettings(
         }
 
         public boolean wants(Hold hold) {
-            return (hold.end() == null ? withStarts : withEnds) && matches(channels, locks, hold.channel(), hold.lockName());
+            return (hold.end() == null ? withStarts : withEnds)
+                    && matches(channels, locks, hold.channel(), hold.lockName());
         }
 
         private Webhook union(Webhook other) {
             return new Webhook(
-                    name, concat(channels, other.channels), withStarts || other.withStarts, withEnds || other.withEnds, concat(locks, other.locks));
+                    name,
+                    concat(channels, other.channels),
+                    withStarts || other.withStarts,
+                    withEnds || other.withEnds,
+                    concat(locks, other.locks));
         }
     }
 
@@ -101,7 +111,8 @@ public record JournalSettings(
         List<Webhook> forChannels = webhooks.stream()
                 .map(each -> new Webhook(each.name, each.channels, each.withStarts, each.withEnds))
                 .toList();
-        return new JournalSettings(channels, keepMillis, bytesMax, forChannels, isKeepDefault, isBytesDefault, List.of());
+        return new JournalSettings(
+                channels, keepMillis, bytesMax, forChannels, isKeepDefault, isBytesDefault, List.of());
     }
 
     /** The same limits, without anything to record. */
@@ -120,7 +131,9 @@ public record JournalSettings(
                 isKeepDefault ? Math.max(keepMillis, former.keepMillis) : keepMillis,
                 isBytesDefault ? Math.max(bytesMax, former.bytesMax) : bytesMax,
                 concat(webhooks, paused),
- false, false, locks);
+                false,
+                false,
+                locks);
     }
 
     public boolean hasWebhook(String name) {
@@ -151,11 +164,17 @@ public record JournalSettings(
     }
 
     private static List<Glob> sorted(List<Glob> patterns) {
-        return patterns.stream().distinct().sorted(Comparator.comparing(Glob::pattern)).toList();
+        return patterns.stream()
+                .distinct()
+                .sorted(Comparator.comparing(Glob::pattern))
+                .toList();
     }
 
     private static List<LockPattern> sortedLocks(List<LockPattern> patterns) {
-        return patterns.stream().distinct().sorted(Comparator.comparing(LockPattern::toString)).toList();
+        return patterns.stream()
+                .distinct()
+                .sorted(Comparator.comparing(LockPattern::toString))
+                .toList();
     }
 
     private static <T> List<T> concat(List<T> one, List<T> other) {

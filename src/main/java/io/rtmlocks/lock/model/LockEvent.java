@@ -61,7 +61,10 @@ public record LockEvent(
         REMOVED,
         MAX_HOLD,
         @Since(15)
-        DEADLINE;
+        DEADLINE,
+        /** No event has this cause, because subscribers get a snapshot instead. */
+        @Since(22)
+        CHANNEL_REMOVED;
 
         /** Whether the lock was lost because a time limit ran out. */
         public boolean isExpiry() {

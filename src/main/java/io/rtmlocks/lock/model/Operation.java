@@ -35,7 +35,15 @@ public enum Operation {
     @Since(14)
     CHANGE_WAIT("changeWait", "RTMChangeWaitOperation"),
     @Since(15)
-    COMMIT_LOCK("commitLock", "RTMCommitLockOperation");
+    COMMIT_LOCK("commitLock", "RTMCommitLockOperation"),
+    @Since(22)
+    REMOVE_CHANNEL("removeChannel", "RTMRemoveChannelOperation"),
+    @Since(22)
+    ADMIT_WAITER("admitWaiter", "RTMAdmitWaiterOperation"),
+    @Since(22)
+    MOVE_WAITER("moveWaiter", "RTMMoveWaiterOperation"),
+    @Since(22)
+    DROP_WAITER("dropWaiter", "RTMDropWaiterOperation");
 
     private static final Map<String, Operation> BY_OP =
             Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Operation::op, operation -> operation));

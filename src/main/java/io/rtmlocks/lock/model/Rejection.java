@@ -2,6 +2,7 @@
 package io.rtmlocks.lock.model;
 
 import io.rtmlocks.lock.version.Since;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param detail the same information in machine-readable form, or null
  */
 public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
+
+    private static final Set<Cause> FINAL_CAUSES =
+            Set.of(Cause.CHANNEL_REMOVED, Cause.DROPPED, Cause.NOT_ADMITTED, Cause.MODERATED, Cause.NOT_MODERATED);
 
     /** The kind of rejection; each has an error code of its own on the wire. */
     public enum Kind {
@@ -73,7 +77,17 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         @Since(16)
         COMMITTED,
         @Since(22)
-        KEYS_FULL
+        KEYS_FULL,
+        @Since(22)
+        CHANNEL_REMOVED,
+        @Since(22)
+        NOT_ADMITTED,
+        @Since(22)
+        MODERATED,
+        @Since(22)
+        NOT_MODERATED,
+        @Since(22)
+        DROPPED
     }
 
     /**
@@ -81,17 +95,21 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
      *
      * @param leaseId the id of a lease that has lost some of its locks but still has others; otherwise empty
      * @param maxHolders the limit that a removed lock had; otherwise 0
+     * @param isModerated whether a removed lock was moderated
+     * @param drop who has dropped the wait, and why; null for other causes
      */
     public record Detail(
             @Nullable Cause cause,
             @Nullable CurrentOwner currentOwner,
             @Nullable String key,
             @Since(16) String leaseId,
-            @Since(22) long maxHolders)
+            @Since(22) long maxHolders,
+            @Since(22) boolean isModerated,
+            @Since(22) @Nullable Revocation drop)
             implements Described {
 
         public Detail(@Nullable Cause cause, @Nullable CurrentOwner currentOwner, @Nullable String key) {
-            this(cause, currentOwner, key, "", 0);
+            this(cause, currentOwner, key, "", 0, false, null);
         }
 
         @Override
@@ -103,7 +121,12 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             if (key != null) {
                 out.text("key", key);
             }
-            out.optionalText("id", leaseId).optionalNumber("maxHolders", maxHolders);
+            out.optionalText("id", leaseId)
+                    .optionalNumber("maxHolders", maxHolders)
+                    .optionalFlag("moderated", isModerated);
+            if (drop != null) {
+                out.text("droppedBy", drop.by()).optionalText("reason", drop.reason());
+            }
         }
     }
 
@@ -118,6 +141,11 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
             Profile.write(
                     out.text("owner", owner).number("since", sinceUtcMillis).number("waiters", waiters), profile);
         }
+    }
+
+    /** Whether a client must not ask again by itself, although other rejections of the same kind allow that. */
+    public boolean isFinal() {
+        return detail != null && detail.cause != null && FINAL_CAUSES.contains(detail.cause);
     }
 
     public static Rejection of(Kind kind, String reason) {
@@ -166,7 +194,8 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     private static Rejection leaseGone(String reason, String heldId) {
-        return new Rejection(Kind.NOT_OWNER, reason, heldId.isEmpty() ? null : new Detail(null, null, null, heldId, 0));
+        return new Rejection(
+                Kind.NOT_OWNER, reason, heldId.isEmpty() ? null : new Detail(null, null, null, heldId, 0, false, null));
     }
 
     public static Rejection leaseCommitted() {

@@ -156,6 +156,40 @@ public sealed interface Reply extends Described {
 
     record Removed(ChannelKey channel, String lockName) implements Reply {}
 
+    @Since(22)
+    record ChannelRemoved(ChannelKey channel, int lockCount, int keyCount) implements Reply {
+        @Override
+        public void describeResult(FieldWriter out) {
+            out.number("removedLocks", lockCount).number("removedKeys", keyCount);
+        }
+    }
+
+    /** The user owns the moderated lock, through this request or an earlier one. */
+    @Since(22)
+    record Admitted(ChannelKey channel, String lockName, String owner, long fencingToken) implements Reply {
+        @Override
+        public void describeResult(FieldWriter out) {
+            out.text("owner", owner).number("fencingToken", fencingToken);
+        }
+    }
+
+    /** @param position as in {@link Request.MoveWaiter} */
+    @Since(22)
+    record Moved(ChannelKey channel, String lockName, int position) implements Reply {
+        @Override
+        public void describeResult(FieldWriter out) {
+            out.number("position", position);
+        }
+    }
+
+    @Since(22)
+    record Dropped(ChannelKey channel, String lockName, int waitCount) implements Reply {
+        @Override
+        public void describeResult(FieldWriter out) {
+            out.number("dropped", waitCount);
+        }
+    }
+
     record LockList(ChannelKey channel, long seq, List<LockView> locks) implements Reply {
         @Override
         public void describeResult(FieldWriter out) {

@@ -65,14 +65,14 @@ public sealed interface Request {
         return terms != null && !terms.isOwn();
     }
 
-    /** Whether the request's reply, or an event that it causes, contains all locks or the whole storage of the channel. */
+    /** Whether the request's reply, or an event that it causes, contains all locks, a whole queue or the whole storage. */
     default boolean copiesChannel() {
         return this instanceof GetLock read
-                ? read.lockName.isEmpty() && read.only.isEmpty()
+                ? read.lockName.isEmpty() && (read.only.isEmpty() || read.isWhole)
                 : operation().isStorage();
     }
 
-    /** Whether the request only reads all locks or the whole storage of the channel. */
+    /** Whether the request only reads all locks, a whole queue or the whole storage of the channel. */
     default boolean readsChannel() {
         return (this instanceof GetLock || this instanceof GetMetadata) && copiesChannel();
     }
@@ -112,6 +112,7 @@ public sealed interface Request {
      * @param maxHolders how many sessions may share the lock; -1 for no limit, 0 to leave the setting unchanged
      * @param fixedHold 1 if no owner can restart the maximum hold time, -1 if an owner can, 0 to leave the setting unchanged
      * @param isTemporary if true, a new lock is temporary, and an existing lock does not become permanent
+     * @param moderation 1 if the lock must be moderated, -1 if it must not be, 0 for either. A new lock is moderated only with 1
      */
     record SetLock(
             ChannelKey channel,
@@ -122,8 +123,34 @@ public sealed interface Request {
             long maxHoldSeconds,
             long maxHolders,
             @Since(15) long fixedHold,
-            @Since(17) boolean isTemporary)
+            @Since(17) boolean isTemporary,
+            @Since(22) long moderation)
             implements Request {
+
+        /** Creates a request that says nothing about moderation. */
+        public SetLock(
+                ChannelKey channel,
+                String lockName,
+                long ttlSeconds,
+                boolean keepExisting,
+                boolean updateExisting,
+                long maxHoldSeconds,
+                long maxHolders,
+                long fixedHold,
+                boolean isTemporary) {
+            this(
+                    channel,
+                    lockName,
+                    ttlSeconds,
+                    keepExisting,
+                    updateExisting,
+                    maxHoldSeconds,
+                    maxHolders,
+                    fixedHold,
+                    isTemporary,
+                    0);
+        }
+
         @Override
         public Operation operation() {
             return Operation.SET_LOCK;
@@ -345,18 +372,68 @@ public sealed interface Request {
     }
 
     /**
+     * Ends all grants and waits of a channel, and deletes its locks and its storage.
+     *
+     * @param unusedSinceUtcMillis reject the request if the channel has an owner or a waiter, or was used after this time; 0 for no check
+     */
+    @Since(22)
+    record RemoveChannel(ChannelKey channel, long unusedSinceUtcMillis) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.REMOVE_CHANNEL;
+        }
+    }
+
+    /** Grants a moderated lock to one online session of a waiting user. */
+    @Since(22)
+    record AdmitWaiter(ChannelKey channel, String lockName, String userId) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.ADMIT_WAITER;
+        }
+    }
+
+    /** @param position the user's new position among the users who wait for a moderated lock and do not own it; 1 is first */
+    @Since(22)
+    record MoveWaiter(ChannelKey channel, String lockName, String userId, long position) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.MOVE_WAITER;
+        }
+    }
+
+    /**
+     * @param userId the user whose waits for the lock end; empty for all users
+     * @param reason a sentence for the waiters, or an empty text
+     */
+    @Since(22)
+    record DropWaiter(ChannelKey channel, String lockName, String userId, String reason) implements Request {
+        @Override
+        public Operation operation() {
+            return Operation.DROP_WAITER;
+        }
+    }
+
+    /**
      * Reads the locks of the channel, or the one lock for which the caller wants a ticket (a signed proof of ownership).
      *
      * @param lockName the lock for the ticket, which the caller must own; empty for {@code getLock}
      * @param fencingToken the token that the caller's grant must have, 0 for any
      * @param only the one lock to list, whoever owns it; empty for all
+     * @param isWhole whether that lock lists all its owners and waiters, each with its profile
      */
     record GetLock(
             ChannelKey channel,
             boolean withQueue,
             String lockName,
             long fencingToken,
-            @Since(15) String only) implements Request {
+            @Since(15) String only,
+            @Since(22) boolean isWhole)
+            implements Request {
+
+        public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken, String only) {
+            this(channel, withQueue, lockName, fencingToken, only, false);
+        }
 
         public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken) {
             this(channel, withQueue, lockName, fencingToken, "");

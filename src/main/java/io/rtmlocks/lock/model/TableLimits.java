@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param placesPerUserMax how many places one user may take in a lock's queue or among its shared owners, once half of all places are taken
  *     (see {@code Places}); 0 for no limit
  * @param keepSecondsMax the longest time for which a lock outlives its session, see {@code Keep}; 0 for no limit
+ * @param expiry null if no channel expires
  */
 public record TableLimits(
         int ttlMinSeconds,
@@ -37,7 +38,8 @@ public record TableLimits(
         int deadlinesPerTickMax,
         @Since(15) @Nullable JournalSettings journal,
         @Since(15) int placesPerUserMax,
-        @Since(15) int keepSecondsMax) {
+        @Since(15) int keepSecondsMax,
+        @Since(22) @Nullable ExpirySettings expiry) {
 
     private static final int CHANNELS_PER_EMPTY_CHANNEL = 25;
 
@@ -58,13 +60,22 @@ public record TableLimits(
             1_000,
             null,
             200,
-            86_400);
+            86_400,
+            null);
 
     public TableLimits withJournal(@Nullable JournalSettings newJournal) {
-        return with(newJournal, placesPerUserMax, keepSecondsMax);
+        return with(newJournal, placesPerUserMax, keepSecondsMax, expiry);
     }
 
-    private TableLimits with(@Nullable JournalSettings newJournal, int newPlacesMax, int newKeepSecondsMax) {
+    public TableLimits withExpiry(@Nullable ExpirySettings newExpiry) {
+        return with(journal, placesPerUserMax, keepSecondsMax, newExpiry);
+    }
+
+    private TableLimits with(
+            @Nullable JournalSettings newJournal,
+            int newPlacesMax,
+            int newKeepSecondsMax,
+            @Nullable ExpirySettings newExpiry) {
         return new TableLimits(
                 ttlMinSeconds,
                 ttlMaxSeconds,
@@ -81,13 +92,17 @@ public record TableLimits(
                 deadlinesPerTickMax,
                 newJournal,
                 newPlacesMax,
-                newKeepSecondsMax);
+                newKeepSecondsMax,
+                newExpiry);
     }
 
     /** Removes the limits that a table of this version does not know, so that all replicas apply the same ones. */
     public TableLimits forVersion(int version) {
         if (version < FormatVersion.JOURNAL) {
-            return with(null, 0, 0);
+            return with(null, 0, 0, null);
+        }
+        if (version < FormatVersion.LAST_USE && expiry != null) {
+            return withExpiry(null).forVersion(version);
         }
         return journal == null || version >= FormatVersion.RETAINED_JOURNAL
                 ? this
@@ -113,7 +128,8 @@ public record TableLimits(
                 Math.min(one.deadlinesPerTickMax, other.deadlinesPerTickMax),
                 JournalSettings.union(one.journal, other.journal),
                 lowerLimit(one.placesPerUserMax, other.placesPerUserMax),
-                lowerLimit(one.keepSecondsMax, other.keepSecondsMax));
+                lowerLimit(one.keepSecondsMax, other.keepSecondsMax),
+                ExpirySettings.common(one.expiry, other.expiry));
     }
 
     /** Returns the lower of two limits, where 0 stands for no limit. */
@@ -130,6 +146,11 @@ public record TableLimits(
     /** The longest time for which a lock is held without a connection. */
     public long keepMillisMax() {
         return keepSecondsMax == 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(keepSecondsMax);
+    }
+
+    /** How many owners the read of a whole lock lists: as many as a queue can have waiters, even if that limit was lowered. */
+    public int wholeOwnersMax() {
+        return Math.max(waitersPerLockMax, STANDARD.waitersPerLockMax);
     }
 
     /** For how many empty channels the table remembers the last event number and fencing token. */

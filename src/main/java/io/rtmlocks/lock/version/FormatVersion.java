@@ -137,6 +137,9 @@ public final class FormatVersion {
     /** From this version on, a gateway knows the current ttl of each grant, for which an owner keeps the rights that it has lost. */
     public static final int GRACE_PERIODS = 22;
 
+    /** From this version on, a table records when each channel and lock was last used, and channels can expire. */
+    public static final int LAST_USE = 22;
+
     private FormatVersion() {}
 
     /**

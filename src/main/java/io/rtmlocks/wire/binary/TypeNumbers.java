@@ -58,7 +58,13 @@ final class TypeNumbers {
                     entry(61, Lease.Get.class),
                     entry(62, Lease.Extend.class),
                     entry(63, Lease.End.class),
-                    entry(64, Lease.Finish.class)),
+                    entry(64, Lease.Finish.class),
+                    entry(80, Request.RemoveChannel.class),
+                    entry(81, Request.AdmitWaiter.class),
+                    entry(82, Request.MoveWaiter.class),
+                    entry(83, Request.DropWaiter.class),
+                    entry(84, Command.ChannelsUsed.class),
+                    entry(85, Command.ChannelsExpired.class)),
             Reply.class,
             Map.ofEntries(
                     entry(1, Reply.LockSet.class),
@@ -78,7 +84,11 @@ final class TypeNumbers {
                     entry(15, Reply.Asked.class),
                     entry(70, JournalPage.class),
                     entry(16, Reply.WaitChanged.class),
-                    entry(60, Lease.View.class)),
+                    entry(60, Lease.View.class),
+                    entry(80, Reply.ChannelRemoved.class),
+                    entry(81, Reply.Admitted.class),
+                    entry(82, Reply.Moved.class),
+                    entry(83, Reply.Dropped.class)),
             CallOutcome.class,
             Map.of(
                     1,
@@ -114,7 +124,8 @@ final class TypeNumbers {
                     entry(19, Effect.GrantChanged.class),
                     entry(70, Effect.HoldEnded.class),
                     entry(30, Effect.SessionsFound.class),
-                    entry(35, Effect.ChannelRead.class)));
+                    entry(35, Effect.ChannelRead.class),
+                    entry(80, Effect.ChannelRemoved.class)));
 
     /** The stored order of components, for the records in which it differs from the declaration order. See {@link RecordLayout}. */
     static final Map<Class<?>, String> ORDER = Map.of(

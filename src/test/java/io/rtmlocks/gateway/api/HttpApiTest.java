@@ -468,7 +468,7 @@ class HttpApiTest {
             GET   | channels//locks                 | ``                                      | 400 | is empty
             GET   | channels/bad/locks?names=a      | ``                                      | 400 | 'names'
             GET   | channels/bad/locks?withQueue=1  | ``                                      | 400 | true or false
-            GET   | channels/bad                    | ``                                      | 404 | openapi.yaml
+            DELETE| channels/bad/                   | ``                                      | 404 | openapi.yaml
             PUT   | channels/bad/leases             | ``                                      | 405 | POST
             """)
     void badRequest_getsAProblemThatSaysWhy(String method, String path, String body, int status, String detail) {

@@ -13,7 +13,7 @@ import java.util.Set;
 /**
  * A lock goes to the online waiter that has waited longest; a new request never overtakes it (protocol/locks.md, rule 3). Only a
  * session for which that one waits, directly or through others, may pass it, and a user to whom the owner releases the lock. Who takes the
- * lock over comes first, and so does the user for whom the lock is kept.
+ * lock over comes first, and so does the user for whom the lock is kept. {@link OnlyHostsGiveSeats} has the rule for moderated locks.
  */
 final class FirstComeFirstServed implements Invariant {
 
@@ -30,7 +30,10 @@ final class FirstComeFirstServed implements Invariant {
                         && release.lockName().equals(granted.lockName());
                 ObservedState.Kept kept = observed.kept(lock);
                 boolean isKept = kept != null && kept.isFor(granted.owner());
-                if (granted.fencingToken() > observed.highestToken(lock) && !isHandedOver && !isKept) {
+                if (granted.fencingToken() > observed.highestToken(lock)
+                        && !isHandedOver
+                        && !isKept
+                        && !observed.limits(lock).isModerated()) {
                     check(replied, lock, observed);
                 }
             }

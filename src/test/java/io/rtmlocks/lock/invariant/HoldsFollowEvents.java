@@ -39,8 +39,13 @@ final class HoldsFollowEvents implements Invariant {
     @Override
     public void beforeEffect(Effect effect, AppliedCommand applied, ObservedState observed) {
         if (effect instanceof Effect.Replied replied && replied.stampedReply().reply() instanceof Lease.View lease) {
-            ObservedState.grantsIn(lease).forEach(each ->
-                    leased.add(new GrantKey(new LockKey(each.channel(), each.lockName()), each.fencingToken())));
+            ObservedState.grantsIn(lease)
+                    .forEach(each -> leased.add(
+                            new GrantKey(new LockKey(each.channel(), each.lockName()), each.fencingToken())));
+        }
+        if (effect instanceof Effect.ChannelRemoved removed) {
+            observed.locksIn(removed.channel())
+                    .forEach(lock -> expectAll(lock, applied.moment().utcMillis(), observed));
         }
         if (!(effect instanceof Effect.LockEventPublished published)
                 || published.event().type() == LockEvent.Type.SET) {
@@ -61,12 +66,29 @@ final class HoldsFollowEvents implements Invariant {
         }
     }
 
+    private void expectAll(LockKey lock, long utcMillis, ObservedState observed) {
+        LockEvent.Cause cause = LockEvent.Cause.CHANNEL_REMOVED;
+        ObservedState.Kept kept = observed.kept(lock);
+        if (kept != null) {
+            expect(new End(new GrantKey(lock, kept.fencingToken()), kept.userId(), utcMillis, cause));
+        }
+        observed.owners(lock)
+                .forEach(owner ->
+                        expect(new End(new GrantKey(lock, owner.fencingToken), owner.userId, utcMillis, cause)));
+    }
+
     private void expect(LockEvent event, GrantKey grant, String userId) {
+        expect(new End(grant, userId, event.utcMillis(), event.cause()));
+    }
+
+    private void expect(End end) {
+        GrantKey grant = end.grant;
         Hold.Start start = starts.remove(grant);
         boolean isLastOfHold = starts.entrySet().stream()
-                .noneMatch(other -> other.getKey().lock().equals(grant.lock()) && other.getValue().equals(start));
+                .noneMatch(other -> other.getKey().lock().equals(grant.lock())
+                        && other.getValue().equals(start));
         if (isLastOfHold) {
-            expected.add(new End(grant, userId, event.utcMillis(), event.cause()));
+            expected.add(end);
             endedStarts.put(grant, start);
         }
     }

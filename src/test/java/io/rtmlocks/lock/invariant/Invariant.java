@@ -30,6 +30,7 @@ public interface Invariant {
                 new OnlyCurrentEpochIsAccepted(),
                 new OnlyOnlineSessionsAreGranted(),
                 new FirstComeFirstServed(),
+                new OnlyHostsGiveSeats(),
                 new OnlineOwnersKeepTheirLock(),
                 new LockLostBeforeNextGrant(sessionRetentionMillis),
                 new OneReplyPerRequest(sessionRetentionMillis),

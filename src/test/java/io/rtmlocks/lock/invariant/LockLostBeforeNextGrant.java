@@ -35,6 +35,10 @@ final class LockLostBeforeNextGrant implements Invariant {
         if (effect instanceof Effect.LockEventPublished published
                 && published.event().type() != LockEvent.Type.SET) {
             checkEnd(published.event(), applied, observed);
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            for (ObservedState.LockKey lock : observed.locksIn(removed.channel())) {
+                observed.owners(lock).forEach(owner -> checkLoss(owner, lock, effect, applied, observed));
+            }
         } else if (effect instanceof Effect.Resumed resumed) {
             checkResume(resumed, applied, observed);
         }
@@ -45,28 +49,31 @@ final class LockLostBeforeNextGrant implements Invariant {
         if (isVoluntary) {
             return;
         }
+        ObservedState.LockKey lock = new ObservedState.LockKey(event.channel(), event.lockName());
         // Of several owners of a removed lock, the event names one.
         Stream<ObservedState.Ownership> losers = event.type() == LockEvent.Type.REMOVED
-                ? observed.owners(new ObservedState.LockKey(event.channel(), event.lockName()))
+                ? observed.owners(lock)
                 : Stream.ofNullable(observed.ownerThatLeft(event));
-        losers.forEach(owner -> checkLoss(owner, event, applied, observed));
+        losers.forEach(owner -> checkLoss(owner, lock, new Effect.LockEventPublished(event), applied, observed));
     }
 
     private void checkLoss(
-            ObservedState.Ownership owner, LockEvent event, AppliedCommand applied, ObservedState observed) {
-        Loss loss = new Loss(event.channel(), event.lockName(), owner.fencingToken);
+            ObservedState.Ownership owner,
+            ObservedState.LockKey lock,
+            Effect end,
+            AppliedCommand applied,
+            ObservedState observed) {
+        Loss loss = new Loss(lock.channel(), lock.name(), owner.fencingToken);
         if (!observed.isOnline(owner.sessionId)) {
             pendingLosses
                     .computeIfAbsent(owner.sessionId, any -> new ArrayList<>())
                     .add(loss);
-        } else if (!lossesSentTo(owner.sessionId, applied.effects().subList(0, indexOf(event, applied)))
+        } else if (!lossesSentTo(
+                        owner.sessionId,
+                        applied.effects().subList(0, applied.effects().indexOf(end)))
                 .contains(loss)) {
-            fail("%s, and %s has not been told", event, owner.sessionId);
+            fail("%s, and %s has not been told", end, owner.sessionId);
         }
-    }
-
-    private static int indexOf(LockEvent event, AppliedCommand applied) {
-        return applied.effects().indexOf(new Effect.LockEventPublished(event));
     }
 
     private static List<Loss> lossesSentTo(String sessionId, List<Effect> effects) {

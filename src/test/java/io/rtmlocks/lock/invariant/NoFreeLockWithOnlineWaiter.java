@@ -3,7 +3,7 @@ package io.rtmlocks.lock.invariant;
 
 import java.util.List;
 
-/** A free lock has no online waiter, except one that needs other locks as well (protocol/locks.md, rule 3). */
+/** A free lock has no online waiter, except one that needs other locks or an admission (protocol/locks.md, rule 3). */
 final class NoFreeLockWithOnlineWaiter implements Invariant {
 
     @Override
@@ -12,6 +12,7 @@ final class NoFreeLockWithOnlineWaiter implements Invariant {
             List<ObservedState.WaiterKey> waiters = observed.onlineWaiters(lock);
             if (observed.owner(lock) == null
                     && observed.kept(lock) == null
+                    && !observed.limits(lock).isModerated()
                     && !waiters.isEmpty()
                     && observed.couldBegin(waiters.get(0))) {
                 fail("%s is free and %s wait", lock, waiters);

@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockLimits;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
@@ -98,6 +99,9 @@ public final class ObservedState {
         }
     }
 
+    /** The locks that exist, the oldest first. */
+    private final Map<LockKey, LockLimits> locks = new LinkedHashMap<>();
+
     private final Map<LockKey, Kept> keptLocks = new LinkedHashMap<>();
     private final Map<String, SessionState> sessions = new LinkedHashMap<>();
     private final Map<GrantKey, Ownership> owners = new LinkedHashMap<>();
@@ -170,6 +174,21 @@ public final class ObservedState {
     @Nullable
     SessionState session(String sessionId) {
         return sessions.get(sessionId);
+    }
+
+    List<LockKey> locksIn(ChannelKey channel) {
+        return locks.keySet().stream()
+                .filter(lock -> lock.channel.equals(channel))
+                .toList();
+    }
+
+    LockLimits limits(LockKey lock) {
+        return locks.getOrDefault(lock, LockLimits.NONE);
+    }
+
+    /** Whether the request with the latest grant has asked to take its lock over. */
+    boolean isGrantOfTakeOver() {
+        return lastGrant != null && promotions.contains(new WaiterKey(lastGrant.sessionId(), lastGrant.requestId()));
     }
 
     /** The owner that has the lock longest. */
@@ -532,10 +551,24 @@ public final class ObservedState {
             if (event.type() == LockEvent.Type.ACQUIRED && lastGrant != null) {
                 owners.put(grant, new Ownership(lastGrant.sessionId(), event));
                 highestTokens.merge(lock, event.fencingToken(), Math::max);
+            } else if (event.type() == LockEvent.Type.SET) {
+                locks.put(lock, Objects.requireNonNullElse(event.limits(), LockLimits.NONE));
             } else if (event.type() == LockEvent.Type.REMOVED) {
-                queues.remove(lock);
-                owners.keySet().removeIf(each -> each.lock.equals(lock));
+                forget(lock);
             }
+        }
+
+        @Override
+        public void channelRemoved(Effect.ChannelRemoved effect) {
+            locksIn(effect.channel()).forEach(this::forget);
+        }
+
+        private void forget(LockKey lock) {
+            locks.remove(lock);
+            queues.remove(lock);
+            keptLocks.remove(lock);
+            movers.remove(lock);
+            owners.keySet().removeIf(each -> each.lock.equals(lock));
         }
 
         private void recordKept(LockEvent event, LockKey lock) {

@@ -26,6 +26,10 @@ final class SeqWithoutGaps implements Invariant {
             expect(channel, lastSeq(channel) + 1, published.event().seq());
             lastSeqs.put(channel, published.event().seq());
             trackLocks(published.event());
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            expect(removed.channel(), lastSeq(removed.channel()) + 1, removed.seq());
+            lastSeqs.put(removed.channel(), removed.seq());
+            lockNames.remove(removed.channel());
         } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
             expect(snapshot.channel(), lastSeq(snapshot.channel()), snapshot.seq());
         } else if (effect instanceof Effect.ChannelRead read) {

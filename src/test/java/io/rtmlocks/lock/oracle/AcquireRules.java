@@ -37,6 +37,11 @@ final class AcquireRules {
                 oracle.replies.reject(session, command, Rejection.Kind.ALREADY_WAITING, null, null);
             } else if (lock == null && !command.newLock().create()) {
                 oracle.replies.reject(session, command, Rejection.Kind.NO_SUCH_LOCK, null, null);
+            } else if (lock != null
+                    && ModerationRules.takesAllSeats(lock, command.terms().isShared())
+                    && model.findHolder(lock, session) == null) {
+                oracle.replies.rejectFor(
+                        lock, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.MODERATED);
             } else if ((lock == null || !oracle.lifecycle.continuesHold(lock, session, command))
                     && oracle.userLimits.countLocksOfUser(session.userId) >= model.limits.locksPerUserMax()) {
                 oracle.replies.reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_HELD, null);
@@ -97,7 +102,7 @@ final class AcquireRules {
                     session,
                     command,
                     Rejection.Kind.NOT_ACQUIRED,
-                    Rejection.Cause.BUSY,
+                    lock.isModerated ? Rejection.Cause.NOT_ADMITTED : Rejection.Cause.BUSY,
                     oracle.replies.currentOwner(lock));
         } else if (model.queue(lock).size() >= model.limits.waitersPerLockMax()) {
             oracle.replies.reject(
@@ -181,6 +186,7 @@ final class AcquireRules {
         ModelLock missing = Model.first(
                 wanted,
                 lock -> !model.locks.contains(lock) && !command.newLock().create());
+        ModelLock moderated = Model.first(wanted, lock -> lock.isModerated);
         List<ModelHolder> owned = wanted.stream()
                 .map(lock -> model.findHolder(lock, session))
                 .filter(Objects::nonNull)
@@ -192,6 +198,9 @@ final class AcquireRules {
             oracle.replies.rejectFor(awaited, session, command, Rejection.Kind.ALREADY_WAITING, null);
         } else if (missing != null) {
             oracle.replies.rejectFor(missing, session, command, Rejection.Kind.NO_SUCH_LOCK, null);
+        } else if (moderated != null) {
+            oracle.replies.rejectFor(
+                    moderated, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.MODERATED);
         } else if (!owned.isEmpty()) {
             acquireOwnList(session, wanted, owned, command);
         } else if (added > 0
@@ -287,14 +296,20 @@ final class AcquireRules {
 
     boolean isAvailable(ModelLock lock, ModelSession session, boolean isShared) {
         return oracle.grants.keptFor(lock, session, isShared) != null
-                || (hasRoom(lock, isShared) && isNext(session, lock));
+                || (hasRoom(lock, isShared)
+                        && (lock.isModerated ? isTakingOver(session, lock) : isNext(session, lock)));
+    }
+
+    private static boolean isTakingOver(ModelSession session, ModelLock lock) {
+        return lock.takeOver != null && lock.takeOver.caller().session() == session;
     }
 
     /** Whether the lock is free, or all its owners share it and there is a seat. */
     boolean hasRoom(ModelLock lock, boolean isShared) {
         List<ModelHolder> present = model.holdersOf(lock);
         boolean allShare = isShared && present.stream().allMatch(holder -> holder.isShared);
-        return present.isEmpty() || (allShare && (lock.maxHolders == 0 || present.size() < lock.maxHolders));
+        return present.isEmpty()
+                || (allShare && ((lock.maxHolders == 0 && !lock.isModerated) || present.size() < lock.maxHolders));
     }
 
     /** Whether the first online waiter is the session's own, or asks for several locks, one of which belongs to the session. */

@@ -71,7 +71,9 @@ final class CallRules {
         String sender = request instanceof Request.AcquireLock acquire
                 ? acquire.terms().lease().takenBy()
                 : call.userId();
-        boolean frees = request instanceof Request.RevokeLock || request instanceof Request.RemoveLock;
+        boolean frees = request instanceof Request.RevokeLock
+                || request instanceof Request.RemoveLock
+                || request instanceof Request.RemoveChannel;
         return model.budget.hasRoomForKey(sender, frees);
     }
 

@@ -77,6 +77,7 @@ final class DeadlineRules {
                 .forEach(each -> each.keptUntilMillis += shiftMillis);
         model.cachedReplies.replaceAll(each -> each.repliedAt(each.repliedAtMillis() + shiftMillis));
         model.finishedCalls.replaceAll(each -> each.later(shiftMillis));
+        oracle.removals.shift(shiftMillis);
     }
 
     private long rescheduledMillis(Timer timer, long shiftMillis) {

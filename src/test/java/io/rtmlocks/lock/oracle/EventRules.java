@@ -5,7 +5,6 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.lock.model.LockLimits;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import java.util.List;
@@ -50,7 +49,7 @@ final class EventRules {
                 model.holdersOf(lock).size(),
                 holder != null && holder.isShared ? oracle.views.holderViews(lock) : List.of(),
                 isRevoked ? revocation(lock) : null,
-                type == LockEvent.Type.SET ? new LockLimits(lock.maxHoldSeconds, lock.maxHolders, lock.isFixed) : null,
+                type == LockEvent.Type.SET ? lock.limits() : null,
                 isKept ? Math.max(1, oracle.grantTimes.expiresInMillis(owner)) : 0,
                 type == LockEvent.Type.ACQUIRED ? holder.note : "",
                 owner == null ? null : owner.profile)));
@@ -103,7 +102,8 @@ final class EventRules {
                 cause,
                 model.moment.utcMillis(),
                 cause == LockEvent.Cause.REVOKED ? revocation(holder.lock) : null,
-                cause == LockEvent.Cause.REMOVED ? holder.lock.maxHolders : 0);
+                cause == LockEvent.Cause.REMOVED ? holder.lock.maxHolders : 0,
+                holder.lock.isModerated);
         oracle.replies.sendOrKeep(session, new Effect.LockLost(session.gateway, session.id, loss));
         if (session.online) {
             session.addSentLoss(loss);

@@ -120,7 +120,7 @@ final class GrantRules {
                 && switch (cause) {
                     case RELEASED, LOGOUT, OFFLINE -> true;
                     case REVOKED -> publisher.equals(holder.session.userId);
-                    case REMOVED, MAX_HOLD, DEADLINE -> false;
+                    case REMOVED, CHANNEL_REMOVED, MAX_HOLD, DEADLINE -> false;
                 };
         if (!isMoved && (model.heir == null || model.heir.firstLock() != lock) && isOutlasted(holder, cause)) {
             leave(holder, type, cause, publisher);

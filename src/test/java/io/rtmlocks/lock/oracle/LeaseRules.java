@@ -126,7 +126,7 @@ final class LeaseRules {
                 : grants.isEmpty()
                         ? null
                         : new Rejection.Detail(
-                                null, null, null, grants.get(0).lease.id(), 0);
+                                null, null, null, grants.get(0).lease.id(), 0, false, null);
         return Reply.Rejected.of(request, new Rejection(Rejection.Kind.NOT_OWNER, "", detail));
     }
 

@@ -24,6 +24,11 @@ final class LockLifecycleRules {
     void setLock(Request.SetLock command) {
         oracle.requests.executeOnce(command, session -> {
             ModelLock lock = model.findLock(command.channel(), command.lockName());
+            if (lock != null && command.moderation() == (lock.isModerated ? -1 : 1)) {
+                Rejection.Cause cause = lock.isModerated ? Rejection.Cause.MODERATED : Rejection.Cause.NOT_MODERATED;
+                oracle.replies.reject(session, command, Rejection.Kind.LOCK_EXISTS, cause, null);
+                return;
+            }
             if (lock != null && !command.isTemporary()) {
                 makePermanent(lock);
             }
@@ -41,6 +46,7 @@ final class LockLifecycleRules {
                 model.setTimer(model.limits.sessionRetentionMillis(), "unused", lock);
             }
             if (lock != null && (isNew || command.updateExisting())) {
+                lock.isModerated |= command.moderation() == 1;
                 lock.isFixed = command.fixedHold() == 0 ? lock.isFixed : command.fixedHold() > 0;
                 if (!lock.isFixed || command.maxHoldSeconds() != 0) {
                     model.cancelTimer("remainder", lock);
@@ -57,6 +63,7 @@ final class LockLifecycleRules {
             }
             if (lock != null && (isNew || command.updateExisting())) {
                 oracle.events.publish(LockEvent.Type.SET, lock, null, session.userId, null, null);
+                oracle.moderation.endExclusiveWaits(lock);
                 oracle.settlement.touch(lock);
             }
         });
@@ -204,7 +211,8 @@ final class LockLifecycleRules {
         reply.run();
         for (ModelWaiter waiter : queue) {
             oracle.waiting.removeWaiter(waiter);
-            Rejection.Detail detail = new Rejection.Detail(Rejection.Cause.REMOVED, null, null, "", lock.maxHolders);
+            Rejection.Detail detail = new Rejection.Detail(
+                    Rejection.Cause.REMOVED, null, null, "", lock.maxHolders, lock.isModerated, null);
             Rejection removed = new Rejection(Rejection.Kind.NO_SUCH_LOCK, "", detail);
             oracle.replies.reply(waiter, new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channel, lock.name, removed));
             for (ModelLock other : waiter.locks()) {
@@ -254,7 +262,7 @@ final class LockLifecycleRules {
         return longestUnused.size() == count;
     }
 
-    private void forget(ModelLock lock) {
+    void forget(ModelLock lock) {
         model.locks.remove(lock);
         model.cancelTimer("unused", lock);
         model.cancelTimer("remainder", lock);

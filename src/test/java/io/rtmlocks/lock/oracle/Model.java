@@ -134,10 +134,11 @@ final class Model {
         return waiters.stream().filter(waiter -> waiter.session() == session).toList();
     }
 
-    /** The latest take over first, then the others in the order in which they came. */
+    /** The latest take over first, then the others in the order in which they came, or to which a host has moved them. */
     List<ModelWaiter> queue(ModelLock lock) {
         return waiters.stream()
                 .filter(waiter -> waiter.locks().contains(lock))
+                .sorted(Comparator.comparingInt(waiter -> lock.order.indexOf(waiter.key())))
                 .sorted(Comparator.comparingLong(waiter -> -waiter.takeOverSerial()))
                 .toList();
     }

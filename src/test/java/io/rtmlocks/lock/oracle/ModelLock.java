@@ -2,6 +2,9 @@
 package io.rtmlocks.lock.oracle;
 
 import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.LockLimits;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A lock. Its grants and waiters are in the lists of the {@link Model}. */
@@ -14,6 +17,11 @@ final class ModelLock {
     long maxHoldSeconds;
     long maxHolders;
     boolean isFixed;
+    boolean isModerated;
+
+    /** The order that arrivals and hosts have given to the waits for a moderated lock, including some that have ended. */
+    final List<WaiterKey> order = new ArrayList<>();
+
     long lastToken;
 
     /** The user whose hold goes on while the timer "remainder" runs. */
@@ -26,5 +34,9 @@ final class ModelLock {
         this.channel = channel;
         this.name = name;
         this.ttlSeconds = ttlSeconds;
+    }
+
+    LockLimits limits() {
+        return new LockLimits(maxHoldSeconds, maxHolders, isFixed, isModerated);
     }
 }

@@ -71,6 +71,12 @@ final class ModelStorage {
         return new Reply.MetadataWritten(channel, items(channel).size(), revision(channel), newRevisions);
     }
 
+    void clear(ChannelKey channel) {
+        if (entries.removeIf(entry -> entry.channel.equals(channel))) {
+            revisions.put(channel, revision(channel) + 1);
+        }
+    }
+
     private void put(Entry entry) {
         for (int i = 0; i < entries.size(); i++) {
             if (matches(entries.get(i), entry.channel, entry.key)) {

@@ -19,6 +19,10 @@ record ModelWaiter(
         String message,
         long takeOverSerial) {
 
+    WaiterKey key() {
+        return new WaiterKey(session, requestId);
+    }
+
     boolean isShared() {
         return terms.isShared();
     }

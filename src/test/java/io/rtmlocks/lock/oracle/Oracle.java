@@ -43,6 +43,8 @@ public final class Oracle implements Command.Visitor {
     final LeaseRules leases;
     final LockLifecycleRules lifecycle;
     final ChannelRules channels;
+    final ChannelRemovalRules removals;
+    final ModerationRules moderation;
     final StorageRules storage;
     final SessionRules sessions;
     final RequestRules requests;
@@ -68,6 +70,8 @@ public final class Oracle implements Command.Visitor {
         leases = new LeaseRules(this, model);
         lifecycle = new LockLifecycleRules(this, model);
         channels = new ChannelRules(model);
+        removals = new ChannelRemovalRules(this, model);
+        moderation = new ModerationRules(this, model);
         storage = new StorageRules(this, model);
         sessions = new SessionRules(this, model);
         requests = new RequestRules(this, model);
@@ -84,7 +88,9 @@ public final class Oracle implements Command.Visitor {
         model.command = newCommand;
         model.previousMoment = model.moment;
         model.moment = newMoment;
+        List<ChannelKey> used = removals.usedBy(newCommand);
         model.command.accept(this);
+        removals.markUsed(used);
         settlement.settle();
         calls.endCalls();
         channels.evictEmptyChannels();
@@ -112,6 +118,10 @@ public final class Oracle implements Command.Visitor {
             case RELEASE_LOCK -> releasing.releaseLock((Request.ReleaseLock) request);
             case REVOKE_LOCK -> releasing.revokeLock((Request.RevokeLock) request);
             case REMOVE_LOCK -> lifecycle.removeLock((Request.RemoveLock) request);
+            case REMOVE_CHANNEL -> removals.removeChannel((Request.RemoveChannel) request);
+            case ADMIT_WAITER -> moderation.admit((Request.AdmitWaiter) request);
+            case MOVE_WAITER -> moderation.move((Request.MoveWaiter) request);
+            case DROP_WAITER -> moderation.drop((Request.DropWaiter) request);
             case GET_LOCK, GET_TICKET -> views.getLock((Request.GetLock) request);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA ->
                 storage.writeMetadata((Request.WriteMetadata) request);
@@ -172,6 +182,17 @@ public final class Oracle implements Command.Visitor {
     public void limitsChanged(Command.LimitsChanged command) {
         model.limits = command.limits();
         model.storage.limits = model.limits;
+        removals.setRules(command.limits().expiry());
+    }
+
+    @Override
+    public void channelsUsed(Command.ChannelsUsed command) {
+        removals.markUsed(command.channels());
+    }
+
+    @Override
+    public void channelsExpired(Command.ChannelsExpired command) {
+        command.channels().forEach(removals::expire);
     }
 
     @Override

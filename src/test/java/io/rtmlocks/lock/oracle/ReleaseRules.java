@@ -31,7 +31,10 @@ final class ReleaseRules {
             ModelHolder own = releasedBy(lock, session, command);
             boolean isTokenValid =
                     command.fencingToken() == 0 || (own != null && command.fencingToken() == own.fencingToken);
-            if (own != null && isTokenValid && !command.to().isEmpty()) {
+            if (own != null && isTokenValid && !command.to().isEmpty() && lock.isModerated) {
+                oracle.replies.rejectFor(
+                        lock, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.MODERATED);
+            } else if (own != null && isTokenValid && !command.to().isEmpty()) {
                 handOver(session, own, command);
             } else if (own != null && isTokenValid) {
                 oracle.replies.reply(session, command, new Reply.Released(lock.channel, lock.name));

@@ -62,7 +62,7 @@ final class SettlementRules {
     }
 
     /** @param lock the one whose other waiters come next, null for none */
-    private void grantTo(ModelWaiter waiter, @Nullable ModelLock lock) {
+    void grantTo(ModelWaiter waiter, @Nullable ModelLock lock) {
         oracle.waiting.removeWaiter(waiter);
         List<ModelHolder> granted = waiter.locks().stream()
                 .map(each -> oracle.grants.grant(each, waiter.session(), waiter.terms(), waiter.requestId()))
@@ -129,6 +129,7 @@ final class SettlementRules {
                 List.copyOf(model.waiters),
                 waiter -> waiter.locks().stream()
                         .filter(lock -> oracle.grants.keptFor(lock, waiter.session(), waiter.isShared()) == null)
+                        .filter(lock -> !lock.isModerated)
                         .map(lock -> obstacle(waiter, lock))
                         .toList());
     }

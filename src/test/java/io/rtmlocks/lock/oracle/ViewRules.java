@@ -4,7 +4,6 @@ package io.rtmlocks.lock.oracle;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.LockLimits;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Rejection;
@@ -28,8 +27,10 @@ final class ViewRules {
     void getLock(Request.GetLock command) {
         oracle.requests.executeOnce(command, session -> {
             ChannelKey channel = command.channel();
-            List<LockView> views =
-                    lockViews(channel, command.withQueue() && command.lockName().isEmpty());
+            List<LockView> views = lockViews(
+                    channel,
+                    (command.withQueue() || command.isWhole())
+                            && command.lockName().isEmpty());
             if (!command.lockName().isEmpty()) {
                 if (!oracle.storage.ownsGuard(session, channel, command.lockName(), command.fencingToken(), false)) {
                     oracle.replies.reject(session, command, Rejection.Kind.LOCK_GUARD, null, null);
@@ -92,7 +93,7 @@ final class ViewRules {
                 lock.ttlSeconds,
                 model.queue(lock).size(),
                 stuck == null ? null : waiterViews(lock, 100, stuck),
-                new LockLimits(lock.maxHoldSeconds, lock.maxHolders, lock.isFixed),
+                lock.limits(),
                 owner == null ? 0 : oracle.grantTimes.endsInMillis(owner),
                 isShared ? model.holdersOf(lock).size() : 0,
                 isShared ? holderViews(lock) : List.of());

@@ -36,6 +36,10 @@ final class WaitRules {
                 "",
                 command.takeOver() == null ? 0 : ++model.lastTakeOverSerial);
         model.waiters.add(waiter);
+        if (waiter.firstLock().isModerated) {
+            waiter.firstLock().order.remove(waiter.key());
+            waiter.firstLock().order.add(waiter.key());
+        }
         if (command.waiting().timeoutMillis() > 0) {
             model.setTimer(command.waiting().timeoutMillis(), "timeout", new WaiterKey(session, id));
         }

@@ -43,8 +43,9 @@ class SlowDiskSimulationTest {
             RealClients clients = new RealClients(cluster, random.split(), Defect.NONE);
             for (int i = 0; i < OWNERS; i++) {
                 String name = "owner" + i;
-                ClientBuilder builder =
-                        LocksClient.builder("ws://n" + i % NODES, name).shuffleUrls(false).url("ws://n" + (i + 1) % NODES);
+                ClientBuilder builder = LocksClient.builder("ws://n" + i % NODES, name)
+                        .shuffleUrls(false)
+                        .url("ws://n" + (i + 1) % NODES);
                 CompletableFuture<Grant> grant = clients.open(
                                 name,
                                 builder,

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Rejection.Cause;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules of a moderated lock, whose waiters get it only when a <em>host</em> admits them. A host is anybody with the right to revoke the
+ * lock. A lock is moderated from its creation, and stays so.
+ *
+ * <pre>
+ * input                             | the lock               | effects, in order
+ * ----------------------------------+------------------------+--------------------------------------------------
+ * acquire with retry                | one more waiter        | queue changed
+ * acquire without retry             | unchanged              | rejected: not admitted
+ * acquire of a list, or a hand-over | unchanged              | rejected: moderated
+ * exclusive acquire, several seats  | unchanged              | rejected: moderated
+ * take-over, move or reclaim        | as any other lock      |
+ * a grant ends                      | the seat stays free    |
+ * admit a waiting user              | one more owner         | reply to the waiter, ACQUIRED, queue changed, reply
+ * admit an owner                    | unchanged              | reply
+ * move a waiting user               | another order          | reply, queue changed
+ * drop (possible for any lock)      | fewer waiters          | waiters rejected, queue changed, reply
+ * setLock gives it several seats    | no exclusive waiters   | reply, SET, those waiters rejected
+ * </pre>
+ *
+ * <p>A host deals with users, not with sessions. A user therefore has one seat at most, and one position however many of their sessions
+ * wait. The other sessions of an owner stay in the queue, but have no position.
+ */
+final class Moderation {
+
+    private Moderation() {}
+
+    /** @return why the request contradicts an existing lock, null if it does not */
+    static @Nullable Rejection refusalOf(Request.SetLock request, Lock lock) {
+        boolean isModerated = lock.limits.isModerated();
+        if (request.moderation() == 0 || (request.moderation() > 0) == isModerated) {
+            return null;
+        }
+        String reason = "the lock '" + lock.name() + "' exists and is " + (isModerated ? "" : "not ")
+                + "moderated: remove it first";
+        return Rejection.of(Rejection.Kind.LOCK_EXISTS, isModerated ? Cause.MODERATED : Cause.NOT_MODERATED, reason);
+    }
+
+    /**
+     * @param isOwner whether the sender owns the lock. It may renew an exclusive grant from the time when the lock had one seat
+     * @return why a moderated lock does not allow the request, null if it does
+     */
+    static @Nullable Rejection refusalOf(Request.AcquireLock request, Lock lock, boolean isOwner) {
+        if (request.hasList()) {
+            return refusal(lock, "ask for it with 'lockName', not in a list");
+        }
+        boolean takesAllSeats = !request.terms().isShared() && lock.limits.seats() > 1;
+        return takesAllSeats && !isOwner ? refusal(lock, "it has several seats, so ask for the mode 'shared'") : null;
+    }
+
+    static Rejection refusal(Lock lock, String advice) {
+        return Rejections.notAcquired(lock, Cause.MODERATED, "the lock is moderated: " + advice);
+    }
+
+    /** Ends the exclusive waits for a moderated lock that has got several seats. */
+    static void endRefusedWaits(Lock lock, ApplyContext context) {
+        if (lock.limits.isModerated() && lock.limits.seats() > 1) {
+            for (Waiter waiter : lock.queue.toList()) {
+                if (!waiter.terms.isShared()) {
+                    waiter.reject(
+                            Cause.MODERATED, "the lock has got several seats: ask for the mode 'shared'", context);
+                }
+            }
+        }
+    }
+
+    static void admit(Lock lock, Request.AdmitWaiter request, Session host, ApplyContext context) {
+        String userId = request.userId();
+        Rejection rejection = lock.limits.isModerated() ? null : notModerated(lock);
+        if (rejection == null && seatOf(userId, lock) == null) {
+            rejection = grantSeat(userId, lock, context);
+        }
+        if (rejection == null) {
+            long fencingToken = Objects.requireNonNull(seatOf(userId, lock)).fencingToken;
+            context.reply(host, new Reply.Admitted(lock.channelKey(), lock.name(), userId, fencingToken));
+        } else {
+            context.reject(host, rejection);
+        }
+    }
+
+    /** @return why the user cannot have a seat, null if the user now has one */
+    private static @Nullable Rejection grantSeat(String userId, Lock lock, ApplyContext context) {
+        Waiter waiter = lock.queue.firstThat(each -> each.session.userId.equals(userId));
+        if (waiter == null) {
+            return Rejections.notAcquired(
+                    lock, Cause.NOT_WAITING, "'" + userId + "' is offline or is not waiting for this lock");
+        }
+        if (!lock.hasRoom(waiter.terms.isShared())) {
+            return Rejections.notAcquired(lock, Cause.BUSY, "no seat is free: " + Rejections.ownerText(lock));
+        }
+        waiter.grantLocks(lock, context);
+        return null;
+    }
+
+    private static @Nullable Grant seatOf(String userId, Lock lock) {
+        return lock.grants.toList().stream()
+                .filter(grant -> isSeat(grant) && grant.session.userId.equals(userId))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A lock that is only waiting for its minimum hold time to pass is nobody's seat. */
+    private static boolean isSeat(Grant grant) {
+        return !grant.isKept() || grant.isKeptFor(grant.session.userId);
+    }
+
+    /** Moves all waits of the user, except those that a take-over has put ahead. No wait is moved in front of such a wait. */
+    static void move(Lock lock, Request.MoveWaiter request, Session host, ApplyContext context) {
+        String userId = request.userId();
+        List<String> users = waitingUsers(lock);
+        if (!lock.limits.isModerated()) {
+            context.reject(host, notModerated(lock));
+        } else if (!users.contains(userId)) {
+            context.reject(
+                    host,
+                    Rejections.notAcquired(
+                            lock, Cause.NOT_WAITING, "'" + userId + "' owns this lock or is not waiting for it"));
+        } else {
+            Set<String> behind = users.stream()
+                    .filter(user -> !user.equals(userId))
+                    .skip(request.position() - 1)
+                    .collect(Collectors.toSet());
+            List<Waiter> moved = lock.queue.stream()
+                    .filter(waiter -> waiter.session.userId.equals(userId) && !waiter.isAhead())
+                    .toList();
+            lock.queue.move(moved, waiter -> behind.contains(waiter.session.userId));
+            context.reply(
+                    host,
+                    new Reply.Moved(
+                            lock.channelKey(), lock.name(), waitingUsers(lock).indexOf(userId) + 1));
+            lock.queueChanged(context);
+        }
+    }
+
+    /** @return the users who wait and have no seat, in the order of their first places */
+    private static List<String> waitingUsers(Lock lock) {
+        Set<String> seated = lock.grants.toList().stream()
+                .filter(Moderation::isSeat)
+                .map(grant -> grant.session.userId)
+                .collect(Collectors.toSet());
+        return lock.queue.stream()
+                .map(waiter -> waiter.session.userId)
+                .filter(user -> !seated.contains(user))
+                .distinct()
+                .toList();
+    }
+
+    static void drop(Lock lock, Request.DropWaiter request, Session host, ApplyContext context) {
+        List<Waiter> dropped = lock.queue.stream()
+                .filter(waiter -> request.userId().isEmpty() || request.userId().equals(waiter.session.userId))
+                .toList();
+        Revocation drop = new Revocation(host.userId, request.reason());
+        dropped.forEach(waiter -> waiter.drop(lock, drop, context));
+        context.reply(host, new Reply.Dropped(lock.channelKey(), lock.name(), dropped.size()));
+    }
+
+    private static Rejection notModerated(Lock lock) {
+        return Rejections.notAcquired(
+                lock, Cause.NOT_MODERATED, "the lock is not moderated, so its queue serves waiters in order");
+    }
+}
