@@ -5,14 +5,10 @@
  * `PATCH /v1/channels/documents/storage`.
  */
 import { decodeJwt } from "jose";
-import RTM from "rtm-locks";
 import { locks } from "./lock-service.js";
-
-const getToken = () => locks.loginToken({ userId: "backend", allow: ["documents=storage.write"] });
-const rtm = new RTM({ url: `${process.env.LOCKS_URL}/rtm`, userId: "backend", getToken });
 
 export async function saveTitle(ticket, title) {
   // The service accepts a ticket for any lock of the channel, so the key must not come from another value that the page sends.
   const key = `title-${decodeJwt(ticket).lockName}`;
-  await rtm.storage.setChannelMetadata({ channel: "documents", data: [{ key, value: title }], ticket });
+  await locks.writeStorage({ channel: "documents", data: [{ key, value: title }], ticket });
 }

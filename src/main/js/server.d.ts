@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import { RtmError as ClientError } from "./rtm-locks.js";
 import type { ChannelType, ChannelTypeName, Name } from "./rtm-locks.js";
+import type { FieldsOf, ResultOf } from "./server/operations.js";
 
 /**
  * A secret, or the bytes of the file that contains it. It is read as a node reads it: white space around it, such as the line break at the
@@ -12,11 +14,25 @@ export type Secret = string | Uint8Array;
  * an unset environment variable, is an error.
  */
 export interface BackendOptions {
-  /** For `loginToken` and `verifyForm`: the `auth.hmacSecret` of the nodes. */
+  /** For `loginToken`, `verifyForm` and the calls of `HttpApi`: the `auth.hmacSecret` of the nodes. */
   secret?: Secret | undefined;
+  /** Claims for every token that the backend signs, such as the `iss` and `aud` that the nodes require. */
+  claims?: Record<string, unknown>;
+  /** The user who makes the calls of `HttpApi`, with all rights. Defaults to `backend`. No real user should have this ID. */
+  userId?: Name | undefined;
   /**
-   * For `documentRoute`, `verifyForm` and `verifyTicket`: the URL of a node or of its load balancer, such as `https://locks.example.com`,
-   * or a list of nodes to try in turn.
+   * Returns the login token for the calls of `HttpApi`, in place of one that the backend signs with `secret`. Use it for fewer rights,
+   * or with an identity provider. It runs before every attempt.
+   */
+  getToken?(): string | Promise<string>;
+  /**
+   * For how long a call of `HttpApi` or `verifyForm` tries to get an answer, in addition to its `waitMs`. Each attempt gets a third of
+   * this time. Defaults to 30,000, and may be up to 240,000.
+   */
+  timeoutMs?: number;
+  /**
+   * For `documentRoute`, `verifyForm`, `verifyTicket` and the calls of `HttpApi`: the URL of a node or of its load balancer, such as
+   * `https://locks.example.com`, or a list of nodes to try in turn.
    * The backend trusts the public keys that it finds there, so use HTTPS outside a private network. It keeps them for ten minutes, and
    * fetches them again for a ticket with a new key.
    */
@@ -162,8 +178,67 @@ export interface WebhookEvent {
   };
 }
 
+/** What every call of `HttpApi` accepts beside the fields of its operation. */
+export interface CallOptions {
+  /**
+   * Up to 255 printable ASCII characters. A call that you repeat with the same key within five minutes takes effect once, and gets the
+   * same result. By default, each call has a random key for its own attempts.
+   */
+  idempotencyKey?: string;
+  /** Stops the call, which rejects with the signal's reason. It may have taken effect already. */
+  signal?: AbortSignal;
+}
+
+/**
+ * The operations of the HTTP API, whose reference describes their fields and results. A call takes the fields of the path, the query and
+ * the body in one object. If a node fails or is overloaded, the call is repeated at the next one, and takes effect once.
+ *
+ * A call rejects with an `RtmError`, whose `detail` has the HTTP `status`, and fields such as `cause` and `owner`. If `timeoutMs` passes,
+ * the code -14002 (-12018 for storage) means that the call may have taken effect. You can repeat it with `detail.idempotencyKey`.
+ */
+export interface HttpApi {
+  /**
+   * Takes one lock or several, all or none, until a deadline.
+   * @example const lease = await locks.takeLease({ channel: "reports", lockName: "daily", create: true, seconds: 60, waitMs: 5000 });
+   */
+  takeLease(options: FieldsOf<"takeLease"> & CallOptions): Promise<ResultOf<"takeLease">>;
+  /** Reads a lease. Like the next three calls, it fails with -14006 if the lease has ended. */
+  getLease(options: FieldsOf<"getLease"> & CallOptions): Promise<ResultOf<"getLease">>;
+  /** Moves the deadline of a lease to so many `seconds` from now, unless it is later already. */
+  extendLease(options: FieldsOf<"extendLease"> & CallOptions): Promise<ResultOf<"extendLease">>;
+  /** Writes to the storage and releases or removes the locks in one step, if the lease still has all of them. */
+  commitLease(options: FieldsOf<"commitLease"> & CallOptions): Promise<ResultOf<"commitLease">>;
+  /** Releases the locks that a lease still has. */
+  endLease(options: FieldsOf<"endLease"> & CallOptions): Promise<void>;
+  /** Reads all locks of a channel, or those in `name`. */
+  listLocks(options: FieldsOf<"listLocks"> & CallOptions): Promise<ResultOf<"listLocks">>;
+  /** Reads one lock. It fails with -14008 if there is none. */
+  getLock(options: FieldsOf<"getLock"> & CallOptions): Promise<ResultOf<"getLock">>;
+  /** Creates a permanent lock, or changes the settings that the call names. */
+  setLock(options: FieldsOf<"setLock"> & CallOptions): Promise<ResultOf<"setLock">>;
+  /** Removes a lock. Its owners lose it, and its waiters are refused. */
+  removeLock(options: FieldsOf<"removeLock"> & CallOptions): Promise<void>;
+  /** Takes a lock from its owners, or only from `owner`. */
+  revokeLock(options: FieldsOf<"revokeLock"> & CallOptions): Promise<ResultOf<"revokeLock">>;
+  /** Reads a page of the starts and ends of holds, the oldest first. */
+  readJournal(options: FieldsOf<"readJournal"> & CallOptions): Promise<ResultOf<"readJournal">>;
+  /** Reads a page of the holds that overlap a period. */
+  listHolds(options: FieldsOf<"listHolds"> & CallOptions): Promise<ResultOf<"listHolds">>;
+  /** Reads the whole storage of a channel. */
+  readStorage(options: FieldsOf<"readStorage"> & CallOptions): Promise<ResultOf<"readStorage">>;
+  /** Sets the items in `data`, all or none. */
+  writeStorage(options: FieldsOf<"writeStorage"> & CallOptions): Promise<ResultOf<"writeStorage">>;
+  /** Removes the keys in `data`, or all keys if the call has no `data`. */
+  removeFromStorage(options: FieldsOf<"removeFromStorage"> & CallOptions): Promise<ResultOf<"removeFromStorage">>;
+  /** Ends the sessions, locks, leases and waits of a user, and refuses the user's earlier tokens. */
+  signOut(options: FieldsOf<"signOut"> & CallOptions): Promise<void>;
+}
+
+/** The error of a call of `HttpApi`, with the same fields and codes as in a page. */
+export class RtmError extends ClientError {}
+
 /** The result of `createBackend`. Its methods do not use `this`, and reject with a `TypeError` for a bad argument. */
-export interface Backend {
+export interface Backend extends HttpApi {
   /**
    * Signs a login token with HS256.
    * @example const token = await locks.loginToken({ userId: "alice", channels: ["documents"] });
@@ -198,7 +273,7 @@ export interface Backend {
 
 /**
  * Creates what a backend needs to work with the lock service. Create it once, because it caches the service's public keys. It runs in
- * Node.js 20 or later and in runtimes with only Web APIs. All but `verifyWebhook` need the package `jose`.
+ * Node.js 20 or later and in runtimes with only Web APIs. It needs the package `jose` for tokens and tickets.
  * @example const locks = createBackend({ url: "http://localhost:8080", secret: process.env.LOCKS_SECRET });
  */
 export function createBackend(options: BackendOptions): Backend;

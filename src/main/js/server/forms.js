@@ -3,15 +3,12 @@
  * Checks the submission of a form inside `<rtm-lock>`. Its row stores no fencing token, so this asks the service who owns the lock.
  * @format
  */
-import { asRef } from "../base/values.js";
+import { NO_SUCH_LOCK, codeOf } from "../base/errors.js";
 import { refuseUnknown } from "./arguments.js";
-import { nodeUrlsOf } from "./tickets.js";
+import { requestOf } from "./http-api.js";
 import { VerificationError } from "./verification-error.js";
 /** @import { Json } from "../base/internal.js" */
-/** @import { Backend, BackendOptions } from "../server.js" */
-
-const TIMEOUT_MS = 10_000;
-const NOT_FOUND = 404;
+/** @import { Backend } from "../server.js" */
 
 /** @param {Json} fields @param {string} name */
 function fieldOf(fields, name) {
@@ -19,30 +16,19 @@ function fieldOf(fields, name) {
   return typeof value === "string" ? value : "";
 }
 
-/** Asks the nodes in turn. @param {string[]} urls @param {string} token @returns {Promise<Json>} nothing if there is no such lock */
-async function fetchLock(urls, token) {
-  let failure;
-  for (const url of urls) {
-    try {
-      const response = await fetch(url, { headers: { Authorization: `Bearer ${token}` }, signal: AbortSignal.timeout(TIMEOUT_MS) });
-      const text = await response.text();
-      if (response.status === NOT_FOUND) return undefined;
-      if (response.ok) return JSON.parse(text);
-      failure = new Error(`status ${response.status}: ${text}`);
-    } catch (error) {
-      failure = error;
-    }
-  }
-  throw new VerificationError("SERVICE_UNAVAILABLE", "the lock service did not say who has the lock", failure);
+/** @param {unknown} error of `getLock` */
+function nothingIfMissing(error) {
+  if (codeOf(error) === NO_SUCH_LOCK) return undefined;
+  throw new VerificationError("SERVICE_UNAVAILABLE", "the lock service did not say who has the lock", error);
 }
 
 /**
  * @param {Pick<Backend, "loginToken" | "verifyTicket">} backend
- * @param {BackendOptions["url"]} url
+ * @param {import("./http-client.js").Send} send
  * @returns {Backend["verifyForm"]}
  */
 export const createFormVerifier =
-  ({ loginToken, verifyTicket }, url) =>
+  ({ loginToken, verifyTicket }, send) =>
   async (fields, { userId, channel, channelType, lockName, version, claims, ...others }) => {
     refuseUnknown("verifyForm", others);
     if (!["string", "number", "bigint"].includes(typeof version))
@@ -53,10 +39,8 @@ export const createFormVerifier =
     if (!basedOn) throw new VerificationError("VERSION_MISSING", "the form has no field lock_version");
     if (basedOn !== `${version}`) throw new VerificationError("VERSION_OUTDATED", "the document has changed");
 
-    const lock = asRef({ channel, channelType, lockName });
-    const path = `/v1/channels/${encodeURIComponent(lock.channel)}/locks/${encodeURIComponent(lock.lockName)}`;
-    const urls = nodeUrlsOf(url).map((node) => `${node}${path}?channelType=${lock.channelType ?? "MESSAGE"}`);
-    const current = await fetchLock(urls, await loginToken({ userId, channels: [channel], claims }));
+    const token = await loginToken({ userId, channels: [channel], claims });
+    const current = await send(requestOf("getLock", { channel, channelType, lockName }), () => token).catch(nothingIfMissing);
     const isOwner = current?.owner && current.fencingToken === fencingToken;
     if (!isOwner) throw new VerificationError("TICKET_OUTDATED", "the user does not have the lock any more");
   };

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Signs login tokens (protocol/tokens.md). */
-import { refuseUnknown, requireName, requireSeconds } from "./arguments.js";
+import { refuseUnknown, requireInteger, requireName } from "./arguments.js";
 import { loadJose } from "./jose.js";
 import { readSecret } from "./secrets.js";
 
@@ -18,15 +18,15 @@ function patternOf(channel) {
   return name.replace(/[\\*/]/g, "\\$&");
 }
 
-/** @param {unknown} secret @returns {import("../server.js").Backend["loginToken"]} */
-export function createTokenSigner(secret) {
+/** @param {import("../server.js").BackendOptions} options @returns {import("../server.js").Backend["loginToken"]} */
+export function createTokenSigner({ secret, claims: commonClaims }) {
   const key = new TextEncoder().encode(readSecret("secret", secret));
   if (key.length < SECRET_BYTES_MIN)
     throw new TypeError(`'secret' has ${key.length} bytes, but the auth.hmacSecret of a node has at least ${SECRET_BYTES_MIN}`);
 
   return async ({ userId, channels, extraRights = [], allow, atMost, claims, lifetimeSeconds = LIFETIME_SECONDS, ...others }) => {
     refuseUnknown("loginToken", others);
-    requireSeconds("lifetimeSeconds", lifetimeSeconds, 1);
+    requireInteger("lifetimeSeconds", lifetimeSeconds, 1);
     if (!channels && !allow) throw new TypeError("loginToken needs the user's 'channels', such as [\"documents\"], or 'allow'");
     for (const [option, list] of Object.entries({ channels, extraRights, allow, atMost }))
       if (list !== undefined && !Array.isArray(list)) throw new TypeError(`'${option}' must be an array`);
@@ -34,7 +34,7 @@ export function createTokenSigner(secret) {
     const rights = [PAGE_RIGHTS, ...extraRights].join(",");
     const rules = [...(channels ?? []).map((channel) => `${patternOf(channel)}=${rights}`), ...(allow ?? [])];
     const iat = Math.floor(Date.now() / 1000);
-    const payload = { ...claims, sub: requireName("userId", userId), iat, exp: iat + lifetimeSeconds, allow: rules };
+    const payload = { ...commonClaims, ...claims, sub: requireName("userId", userId), iat, exp: iat + lifetimeSeconds, allow: rules };
     const { SignJWT } = await loadJose();
     return new SignJWT({ ...payload, ...(atMost && { atMost }) }).setProtectedHeader({ alg: "HS256", typ: "JWT" }).sign(key);
   };

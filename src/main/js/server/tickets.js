@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Verifies tickets (protocol/tokens.md#tickets) with the public keys of the service. */
-import { toHttp } from "../base/urls.js";
 import { asRef } from "../base/values.js";
-import { refuseUnknown, requireName, requireSeconds } from "./arguments.js";
+import { nodeUrlsOf, refuseUnknown, requireInteger, requireName } from "./arguments.js";
 import { loadJose } from "./jose.js";
 import { VerificationError } from "./verification-error.js";
 /** @import { Json } from "../base/internal.js" */
@@ -19,18 +18,6 @@ const KEYS_COOLDOWN_MS = 1000;
 
 /** The errors of `jose` which mean that the keys were fetched, but that the ticket names none of them. */
 const UNKNOWN_KEY = ["ERR_JWKS_NO_MATCHING_KEY", "ERR_JWKS_MULTIPLE_MATCHING_KEYS"];
-
-/** @param {string | URL | undefined} url of a node, with or without the `/rtm` that pages use */
-function nodeUrlOf(url) {
-  // Removes the path `/rtm`, but not the host name in `http://rtm`.
-  const base = toHttp(`${url}`.trim()).replace(/((?<!\/)\/rtm)?\/?$/, "");
-  if (!/^https?:\/\/[^/]/.test(base)) throw new TypeError(`'url' must be that of a node, such as http://localhost:8080, but is ${url}`);
-  return base;
-}
-
-/** @param {BackendOptions["url"]} url @returns {string[]} */
-export const nodeUrlsOf = (url) =>
-  (Array.isArray(url) && url.length ? url : [/** @type {string | URL | undefined} */ (url)]).map(nodeUrlOf);
 
 /**
  * Returns a function that finds the key of a ticket. It asks the nodes in turn, beginning with the one that answered last.
@@ -81,7 +68,7 @@ export function createTicketVerifier({ url, clusterName = "rtm-locks" }) {
       channelType: asRef({ channel, channelType }).channelType ?? "MESSAGE",
       lockName: requireName("lockName", lockName),
     };
-    requireSeconds("toleranceSeconds", toleranceSeconds, 0);
+    requireInteger("toleranceSeconds", toleranceSeconds, 0);
     if (!ticket) throw new VerificationError("TICKET_MISSING", "the request has no ticket");
 
     const { jwtVerify } = await loadJose();

@@ -4,7 +4,7 @@ import RTM, { LockLostError, RtmError, type Draft, type Grant, type LockEvent, t
 import { documentAt, lockHandle, type LockHandle } from "rtm-locks/handle";
 import { HttpSocket } from "rtm-locks/http";
 import { useLock } from "rtm-locks/react";
-import { VerificationError, createBackend } from "rtm-locks/server";
+import { RtmError as BackendError, VerificationError, createBackend } from "rtm-locks/server";
 import { withLocks } from "rtm-locks/several";
 import { LockService } from "rtm-locks/testing";
 
@@ -110,5 +110,21 @@ export async function statusOf({ headers }: Request): Promise<number> {
     return 200;
   } catch (error) {
     return error instanceof VerificationError ? error.status : 500;
+  }
+}
+
+export async function sell(seats: number[]): Promise<number> {
+  const locks = createBackend({ url: ["http://one", "http://two"], getToken: async () => "token" });
+  try {
+    const lease = await locks.takeLease({ channel: "hall", lockNames: seats, for: 7, seconds: 900, idempotencyKey: "order-17" });
+    await locks.commitLease({ channel: "hall", leaseId: lease.id, then: "remove" });
+    (await locks.listHolds({ channel: "hall", lock: 1 })).holds[0].owner satisfies string;
+    // @ts-expect-error a lease needs its seconds
+    await locks.takeLease({ channel: "hall", lockName: "s1" });
+    // @ts-expect-error the operation has no such field
+    await locks.removeLock({ channel: "hall", lockName: "s1", owner: "alice" });
+    return lease.locks[0].fencingToken;
+  } catch (error) {
+    return error instanceof BackendError ? error.errorCode : 0;
   }
 }

@@ -132,4 +132,4 @@ await until(() => events.some(({ id, type, data }) => id && type === "hold.ended
 assert.equal((await fetch("/hooks/locks", { method: "POST", body: "{}" })).status, 403);
 
 console.log("all recipes work");
-process.exit(); // storage.js keeps its connection
+process.exit();

@@ -25,6 +25,7 @@ class BackendRecipesTest {
             "src/examples/node/form.js",
             "src/examples/node/storage.js",
             "src/examples/node/webhook.js",
+            "src/test/js/recipes/backend-calls.js",
             "src/test/js/recipes/locks.js",
             "src/test/js/recipes/program.js",
             "src/test/js/recipes/tokens.js");
@@ -54,6 +55,17 @@ class BackendRecipesTest {
                 NodeRuntime.run(List.of(app.resolve("tokens.js").toString()));
 
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+    }
+
+    @Test
+    void callsOfTheHttpApi_passTheirTests() throws Exception {
+        try (RunningNode node = RunningNode.withoutRateLimits(
+                "auth.mode", "jwt", "auth.hmacSecret", SECRET, "auth.audience", "locks", "journal.channels", "*")) {
+            NodeRuntime.Outcome outcome = NodeRuntime.run(
+                    List.of(app.resolve("backend-calls.js").toString(), "http://127.0.0.1:" + node.port(), SECRET));
+
+            assertThat(outcome.exitCode()).as(outcome.output()).isZero();
+        }
     }
 
     @Test

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tests the calls of the HTTP API in `rtm-locks/server` against a real node, which checks tokens and keeps a journal of all channels.
+ * @format
+ */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, request as forward } from "node:http";
+import { createRequire } from "node:module";
+import { test } from "node:test";
+import { RtmError, createBackend } from "rtm-locks/server";
+
+const [url, secret] = process.argv.slice(2);
+const options = { url, secret, claims: { aud: "locks" } };
+const locks = createBackend(options);
+
+/** Starts a proxy of the node. `treat` gets the number of a request and the node's response, and passes that on or not. */
+async function startProxy(context, treat) {
+  const proxy = { requests: 0 };
+  const server = createServer((request, response) => {
+    const number = ++proxy.requests;
+    const { method, headers } = request;
+    const upstream = forward(url + request.url, { method, headers }, (answer) => treat(number, answer, response));
+    request.pipe(upstream);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  proxy.stop = () => (server.closeAllConnections(), server.close());
+  context.after(proxy.stop);
+  return Object.assign(proxy, { url: `http://127.0.0.1:${server.address().port}` });
+}
+
+const pass = (answer, response) => answer.pipe(response.writeHead(answer.statusCode, answer.headers));
+
+/** The ways in which an answer gets lost after the node has executed the request. */
+const LOSSES = {
+  brokenConnection: (response) => response.destroy(),
+  halfABody: (response) => response.writeHead(201, { "Content-Length": 100 }).write("{", () => response.destroy()),
+  errorPageOfAProxy: (response) => response.writeHead(502).end("<h1>Bad Gateway</h1>"),
+  silence: () => {},
+};
+
+test("everyCall_reachesItsOperation", async () => {
+  const unused = new Set(Object.keys(locks).filter((name) => !/^(verify|loginToken|documentRoute)/.test(name)));
+  const call = (name, fields) => (unused.delete(name), locks[name]({ ...(name !== "signOut" && { channel: "hall" }), ...fields }));
+
+  for (const lockName of [1, 2]) assert.equal((await call("setLock", { lockName, ttl: 30 })).ttl, 30);
+  const { id: leaseId, expiresAt, takenBy } = await call("takeLease", { lockNames: [1, 2], seconds: 60, for: 7 });
+  assert.equal(takenBy, "backend");
+  assert.ok((await call("extendLease", { leaseId, seconds: 600 })).expiresAt > expiresAt);
+  assert.equal((await call("getLease", { leaseId })).owner, "7");
+  assert.equal((await call("listLocks", { name: [1, 2, 3] })).locks.length, 2);
+  await call("commitLease", { leaseId, storage: [{ key: "sold", value: "1 2" }], then: "release" });
+  const { owner, queue = [] } = await call("getLock", { lockName: 1, withQueue: true });
+  assert.deepEqual([owner, queue], ["", []]);
+
+  await call("writeStorage", { data: [{ key: "open", value: "yes" }] });
+  await call("removeFromStorage", { data: [{ key: "sold" }] });
+  assert.deepEqual(Object.keys((await call("readStorage")).metadata), ["open"]);
+  assert.equal((await call("readStorage", { channelType: 2 })).totalCount, 0);
+
+  const take = (user) => call("takeLease", { lockName: 1, seconds: 60, for: user });
+  assert.equal(await call("endLease", { leaseId: (await take("bob")).id }), undefined);
+  await take("carol");
+  assert.equal((await call("revokeLock", { lockName: 1, owner: "carol", reason: "support" })).owner, "carol");
+  await take("mallory");
+  await call("signOut", { userId: "mallory" });
+  await call("removeLock", { lockName: 1, onlyIfFree: true });
+
+  const { cursor } = await call("readJournal", { lock: 1, limit: 3 });
+  assert.equal((await call("readJournal", { lock: 1, after: cursor })).events.length, 5);
+  const { holds } = await call("listHolds", { lock: 1, from: new Date(2020, 0) });
+  assert.equal(holds.map((hold) => `${hold.owner} ${hold.cause}`).join(), "7 COMMITTED,bob RELEASED,carol REVOKED,mallory REVOKED");
+  assert.deepEqual([...unused], []);
+});
+
+test("everyLegalName_arrivesUnchanged_andHasItsOwnKeys", async () => {
+  const names = [".", "..", "...", "-", "a/b", "a/../b", "a\\b", "%2e%2e", "%", "a+b c", " ", "?a=1&b#c", "a;b", "$&", "{channel}", "ä😀"];
+  for (const name of [...names, "é".repeat(128)]) {
+    const lock = { channel: name, lockName: name };
+    const { channel, lockName } = await locks.setLock({ ...lock, idempotencyKey: "the same" });
+    assert.deepEqual({ channel, lockName }, lock);
+    await locks.takeLease({ ...lock, for: name, seconds: 60 });
+    assert.equal((await locks.listLocks({ channel, name: [name] })).locks[0].owner, name);
+    await locks.signOut({ userId: name });
+    assert.equal((await locks.getLock(lock)).owner, "");
+  }
+});
+
+test("refusal_isTheUsualError_alsoWithRequire", async () => {
+  const lock = { channel: "refusals", lockName: "l", create: true, seconds: 60 };
+  await locks.takeLease({ ...lock, for: "alice" });
+  const error = await locks.takeLease(lock).catch((each) => each);
+  assert.ok(error instanceof RtmError);
+  const { code, operation, retryable, detail } = error;
+  assert.deepEqual([code, operation, retryable, detail.status, detail.cause, detail.owner], [-14007, "takeLease", true, 409, "BUSY", "alice"]);
+  await assert.rejects(locks.getLock({ channel: "refusals", lockName: "none" }), { errorCode: -14008, retryable: false });
+  await assert.rejects(locks.revokeLock({ channel: "refusals", lockName: "l", onwer: "bob" }), { errorCode: -10014, message: /onwer/ });
+  await assert.rejects(createBackend({ url }).takeLease(lock), (each) => each.detail.status === 401);
+
+  const getToken = () => locks.loginToken({ userId: "reader", allow: ["refusals=get"] });
+  const required = createRequire(import.meta.url)("rtm-locks/server");
+  const reader = required.createBackend({ url, getToken });
+  assert.equal((await reader.getLock({ channel: "refusals", lockName: "l" })).owner, "alice");
+  await assert.rejects(reader.takeLease(lock), (each) => each instanceof required.RtmError && each.errorCode === -14010);
+});
+
+test("nodeThatIsDown_isSkipped_andNotTriedAgain", async (context) => {
+  const stopped = await startProxy(context, () => {});
+  const failing = await startProxy(context, (_, _answer, response) => response.destroy());
+  stopped.stop();
+  const backend = createBackend({ ...options, url: [stopped.url, failing.url, url], userId: "importer" });
+  assert.equal((await backend.takeLease({ channel: "down", lockName: "l", create: true, seconds: 60 })).owner, "importer");
+  await backend.listLocks({ channel: "down" });
+  assert.equal(failing.requests, 1);
+});
+
+for (const [channel, lose] of Object.entries(LOSSES)) {
+  test(`lostAnswer_${channel}_takesEffectOnce`, async (context) => {
+    const proxy = await startProxy(context, (number, answer, response) => (number % 2 ? lose(response) : pass(answer, response)));
+    const backend = createBackend({ ...options, url: proxy.url, timeoutMs: 6000 });
+    const { id: leaseId } = await backend.takeLease({ channel, lockName: "l", create: true, seconds: 60 });
+    await backend.commitLease({ channel, leaseId, storage: [{ key: "k", value: "v", revision: 0 }] });
+    assert.deepEqual([proxy.requests, (await locks.listHolds({ channel })).holds.length], [4, 1]);
+  });
+}
+
+test("noAnswerAtAll_isAnUnknownOutcome_whichItsKeyResolves", async (context) => {
+  const proxy = await startProxy(context, (_, _answer, response) => response.destroy());
+  const lock = { channel: "unknown", lockName: "l", create: true, seconds: 60 };
+  const error = await createBackend({ ...options, url: proxy.url, timeoutMs: 1500 })
+    .takeLease(lock)
+    .catch((each) => each);
+  assert.equal(error.errorCode, -14002);
+  assert.equal((await locks.takeLease({ ...lock, idempotencyKey: error.detail.idempotencyKey })).intact, true);
+});
+
+test("waitThatIsLongerThanTheTimeout_isNotCutOff", async (context) => {
+  const proxy = await startProxy(context, (_, answer, response) => pass(answer, response));
+  const lock = { channel: "waits", lockName: "l", create: true };
+  await locks.takeLease({ ...lock, seconds: 2 });
+  await createBackend({ ...options, url: proxy.url, timeoutMs: 300 }).takeLease({ ...lock, seconds: 60, waitMs: 60_000 });
+  assert.equal(proxy.requests, 1);
+});
