@@ -22,6 +22,10 @@ export const OUTCOME_UNKNOWN = [-14002, -12018];
 /** These errors are not final: a retry with the same id may still succeed. */
 export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
 
+/** Whether a request that the service has refused may succeed later. @param {number} errorCode @param {string} [cause] */
+export const isRetryable = (errorCode, cause = "") =>
+  UNDECIDED.includes(errorCode) || (errorCode === BUSY && !["CHANNEL_REMOVED", "DROPPED", "MODERATED"].includes(cause));
+
 /**
  * Whether a grant or a wait has ended in such a way that only the app may ask for the lock again.
  * @param {{ cause?: string, moderated?: unknown }} [ending] a `LOCK_LOST` event, or the detail of an error

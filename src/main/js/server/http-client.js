@@ -6,7 +6,7 @@
  */
 import { backoffMs } from "../base/backoff.js";
 import { TIMER_MS_MAX } from "../base/clock.js";
-import { BUSY, FAILED, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED } from "../base/errors.js";
+import { FAILED, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, isRetryable } from "../base/errors.js";
 import { tryTo } from "../base/storage.js";
 import { nodeUrlsOf, requireInteger } from "./arguments.js";
 /** @import { Json } from "../base/internal.js" */
@@ -28,6 +28,7 @@ import { nodeUrlsOf, requireInteger } from "./arguments.js";
  * @typedef {{ kind: "RESULT", result: Json }
  *   | { kind: "PROBLEM", error: RtmError }
  *   | { kind: "NO_ANSWER" | "OTHER_SERVER", cause: unknown }} Outcome of one attempt
+ * @typedef {Exclude<Outcome, { kind: "RESULT" }>} Failure
  */
 
 const TIMEOUT_MS = 30_000;
@@ -72,7 +73,7 @@ const pause = (ms, signal) => within(ms, signal, () => new Promise(() => {}));
 
 /** @param {ApiRequest} request @param {Json} problem @param {Headers} headers */
 function errorOf({ operation }, { errorCode, detail: reason, title: _title, ...detail }, headers) {
-  const retryable = UNDECIDED.includes(errorCode) || errorCode === BUSY;
+  const retryable = isRetryable(errorCode, detail.cause);
   const retryAfterMs = Number(headers.get("Retry-After")) * 1000;
   return new RtmError({ errorCode, operation, reason, detail, retryable, ...(errorCode === RATE_LIMITED && { retryAfterMs }) });
 }
@@ -109,7 +110,7 @@ const mayHaveRun = (outcome) =>
 
 /**
  * The error of a request that no node has decided. Its message names no address, because backends often send messages to the browser.
- * @param {ApiRequest} request @param {Exclude<Outcome, { kind: "RESULT" }>[]} failures
+ * @param {ApiRequest} request @param {Failure[]} failures
  */
 function undecided({ operation, idempotencyKey }, failures) {
   const last = failures[failures.length - 1];
@@ -140,6 +141,7 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
     const deadline = performance.now() + timeoutMs + request.waitMs;
     const leftMs = () => deadline - performance.now();
     const first = latest;
+    /** @type {Failure[]} */
     const failures = [];
     for (;;) {
       const index = (first + failures.length) % nodes.length;

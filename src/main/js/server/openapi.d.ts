@@ -440,7 +440,7 @@ export interface components {
             hasMore: boolean;
             /**
              * Format: int64
-             * @description The journal has every event of the channel since this time.
+             * @description The journal has every event of the recorded locks since this time.
              */
             completeSince: number;
             /**
@@ -458,7 +458,7 @@ export interface components {
             hasMore: boolean;
             /**
              * Format: int64
-             * @description The journal has every event of the channel since this time.
+             * @description The journal has every event of the recorded locks since this time.
              */
             completeSince: number;
             /**
@@ -480,7 +480,7 @@ export interface components {
             data: components["schemas"]["Hold"];
         };
         /**
-         * @description The time for which one user has a lock. A list of locks has one hold for each lock, and a shared lock has one for each owner.
+         * @description The time for which one user has a lock. A list of locks has one hold for each lock, and a shared lock one for each user and lease.
          *     `mode` is present only for a shared lock. `until` and the fields after it are present only in a hold that has ended.
          *
          *     `leaseId`, `takenBy` and `ref` are present for a lease. They are those of the latest grant, so a lease that took the lock from its
@@ -498,7 +498,7 @@ export interface components {
             holdId: number;
             /**
              * Format: int64
-             * @description The latest one, which is higher than `holdId` if another session of the user has continued the hold.
+             * @description That of the last grant, which is higher than `holdId` if another session of the user has continued the hold.
              */
             fencingToken: number;
             mode?: components["schemas"]["Mode"];
@@ -804,7 +804,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description The configuration does not name the channel, and its events have aged out. The cause is NO_JOURNAL. */
+        /** @description The configuration does not name the channel or lock, and its events have aged out. The cause is NO_JOURNAL. */
         NoJournal: {
             headers: {
                 [name: string]: unknown;

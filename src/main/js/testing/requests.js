@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Reads a frame as a request with its defaults, or refuses it as a gateway does (protocol/README.md). */
-import { BUSY, UNDECIDED } from "../base/errors.js";
+import { isRetryable } from "../base/errors.js";
 import { CHECKS, Refusal, isObject, malformed, mismatch, operationOf, withoutNulls } from "../base/request-rules.js";
 
 export { Refusal };
 
-const RETRYABLE = [...UNDECIDED, BUSY];
-const FINAL_CAUSES = ["CHANNEL_REMOVED", "DROPPED", "MODERATED"];
 /** Maps three error codes of lock operations to the codes that storage operations use for the same errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
 /** These operations accept `lockNames`, in which case the first name serves as `lockName`. */
@@ -21,7 +19,7 @@ const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Obj
 export const refusalFrame = ({ id, op }, { errorCode, reason, detail }) => {
   const operation = isOperation(op) ? operationOf(op) : "RTMOperation";
   const code = operation.includes("ChannelMetadata") ? STORAGE_CODES[errorCode] ?? errorCode : errorCode;
-  const retryable = RETRYABLE.includes(code) && !FINAL_CAUSES.includes(detail?.cause);
+  const retryable = isRetryable(code, detail?.cause);
   return { id, errorCode: code, operation, reason, detail, retryable };
 };
 

@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer, request as forward } from "node:http";
+import { Agent, createServer, request as forward } from "node:http";
 import { createRequire } from "node:module";
 import { test } from "node:test";
 import { RtmError, createBackend } from "rtm-locks/server";
@@ -17,14 +17,16 @@ const locks = createBackend(options);
 /** Starts a proxy of the node. `treat` gets the number of a request and the node's response, and passes that on or not. */
 async function startProxy(context, treat) {
   const proxy = { requests: 0 };
+  const agent = new Agent();
   const server = createServer((request, response) => {
     const number = ++proxy.requests;
     const { method, headers } = request;
-    const upstream = forward(url + request.url, { method, headers }, (answer) => treat(number, answer, response));
+    const upstream = forward(url + request.url, { method, headers, agent }, (answer) => treat(number, answer, response));
+    upstream.on("error", () => response.destroy());
     request.pipe(upstream);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  proxy.stop = () => (server.closeAllConnections(), server.close());
+  proxy.stop = () => (server.closeAllConnections(), server.close(), agent.destroy());
   context.after(proxy.stop);
   return Object.assign(proxy, { url: `http://127.0.0.1:${server.address().port}` });
 }

@@ -14,6 +14,8 @@ import { documentRoutes } from "./documents.js";
 import { formRoute } from "./form.js";
 import { locks, tokenRoute } from "./lock-service.js";
 import { clientOf, rtm } from "./locks.js";
+import { withDailyReport } from "./report.js";
+import { createSeat } from "./seats.js";
 import { saveTitle } from "./storage.js";
 import { webhookRoute } from "./webhook.js";
 
@@ -117,6 +119,12 @@ const carol = clientOf("carol", () => locks.loginToken({ userId: "carol", channe
 await carol.lock.withLock(lock, async ({ ticket }) => saveTitle(await ticket(), "Hamlet"));
 const admin = clientOf("admin", () => locks.loginToken({ userId: "admin", allow: ["*=*"] }));
 assert.equal((await admin.storage.getChannelMetadata({ channel: "documents" })).metadata["title-minutes"].authorUid, "carol");
+
+const report = { channel: "reports", lockName: "daily" };
+await withDailyReport(async (fencingToken) => assert.equal((await locks.getLock(report)).fencingToken, fencingToken));
+assert.equal((await locks.getLock(report)).owner, "");
+await createSeat("s1");
+assert.equal((await locks.getLock({ channel: "hall", lockName: "s1" })).maxHoldSeconds, 900);
 
 // Not even a customer whose ID is a pattern gets at the channels of another.
 const [acme, star] = ["acme", "*"].map((customer) => {

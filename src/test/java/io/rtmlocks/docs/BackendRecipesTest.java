@@ -45,6 +45,10 @@ class BackendRecipesTest {
         Files.writeString(
                 app.resolve("document.js"),
                 JavaExamples.code("src/docs/guides/lock-a-document.md", "js", "// document.js"));
+        Files.writeString(
+                app.resolve("report.js"), JavaExamples.code("src/docs/guides/leases.md", "js", "// report.js"));
+        Files.writeString(
+                app.resolve("seats.js"), JavaExamples.code("src/docs/guides/reserve-seats.md", "js", "// seats.js"));
         String sdk = Path.of("src/main/js").toAbsolutePath().toString();
         NodeRuntime.install(app, "esbuild@0.28.2", "express@5.3.0", "jose@6.3.1", "pg@8.23.1", sdk);
     }

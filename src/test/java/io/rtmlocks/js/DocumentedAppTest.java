@@ -32,6 +32,7 @@ class DocumentedAppTest {
             "show-presence.md",
             "hand-over-a-lock.md",
             "reserve-seats.md",
+            "leases.md",
             "shared-and-multiple-locks.md",
             "channel-storage.md",
             "login-tokens.md",
@@ -134,12 +135,13 @@ class DocumentedAppTest {
             """;
 
     private static final String SEAT_TO_PAY = """
+            const bob = await service.login("bob");
+            globalThis.backend = bob.lock;
             const { createSeat } = await import("./seats.js");
             const { holdSeat } = await import("./payment.js");
-            const bob = await service.login("bob");
             const ownerOf = async (index) => (await bob.lock.getLock({ channel: "hall" })).locks[index].owner;
             const show = (minutes) => told.push(minutes);
-            for (const seat of ["seat-12", "seat-13"]) await createSeat(bob, seat);
+            for (const seat of ["seat-12", "seat-13"]) await createSeat(seat);
             holdSeat("seat-12", show);
             await service.advance(1);
             assert.equal(told.at(-1), 15);
@@ -481,6 +483,9 @@ class DocumentedAppTest {
 
     @Test
     void seat_outlivesALogout_endsAtItsDeadline_andIsGivenUp() throws Exception {
+        // The service in memory has no HTTP API. BackendRecipesTest runs seats.js with a real backend.
+        Files.writeString(app.resolve("lock-service.js"), "export const locks = globalThis.backend;");
+
         assertPasses(PAGE + SEAT_TO_PAY);
     }
 
