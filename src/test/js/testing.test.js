@@ -226,7 +226,8 @@ test("settings_areThoseOfANode", withService({ settings: { "limits.waitersPerLoc
   const [alice, bob] = await Promise.all([service.login("alice"), service.login("bob")]);
   await alice.lock.acquireLock(SEAT);
   await assert.rejects(bob.lock.acquireLock({ ...SEAT, retry: true }), ({ detail }) => detail.cause === "QUEUE_FULL");
-  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), /unknown setting waitersPerLock; expected one of .*limits.waitersPerLock/);
+  const message = /unknown setting waitersPerLock; expected one of .*limits.waitersPerLock/;
+  assert.throws(() => new LockService({ settings: { waitersPerLock: 0 } }), message);
 }));
 
 test("advance_withoutFakeTimers_saysWhatToDo", withService({}, async (service) => {
@@ -533,3 +534,8 @@ for (const [mode, isDeadlock] of [["exclusive", true], ["shared", false]])
     assert.deepEqual(told, isDeadlock ? ["", "carol", "bob", ""] : ["", "", "", ""]);
     assert.deepEqual((await viewOf(alice, "a")).queue.map(({ deadlock }) => !!deadlock), [isDeadlock, isDeadlock]);
   }));
+
+test("rulesThatANodeRefuses_areRefusedAtOnce", () => {
+  for (const rules of ["room=get", ["room"], ["=get"], ["room="], ["room/=get"], ["a/b/c=get"], ["room=get,"], ["room=get, set"]])
+    assert.throws(() => new LockService({ allow: { bob: rules } }), TypeError);
+});

@@ -26,7 +26,7 @@ import { nodeUrlsOf, requireInteger } from "./arguments.js";
  * @typedef {(request: ApiRequest, getToken: GetToken) => Promise<Json>} Send
  *
  * @typedef {{ kind: "RESULT", result: Json }
- *   | { kind: "PROBLEM", error: RtmError }
+ *   | { kind: "PROBLEM", error: import("../server.js").RtmError }
  *   | { kind: "NO_ANSWER" | "OTHER_SERVER", cause: unknown }} Outcome of one attempt
  * @typedef {Exclude<Outcome, { kind: "RESULT" }>} Failure
  */

@@ -20,6 +20,11 @@ export interface LockServiceOptions {
    * @example new LockService({ profiles: { alice: { name: "Alice" } } });
    */
   profiles?: Record<string, { name?: string; picture?: string }>;
+  /**
+   * The claim `allow` of the users' login tokens, by user id. A user who is not listed has all rights.
+   * @example new LockService({ allow: { bob: ["class=subscribe,get,acquire,release"] } });
+   */
+  allow?: Record<string, readonly string[]>;
 }
 
 /**

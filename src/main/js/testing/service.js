@@ -90,6 +90,8 @@ export class Service {
   refusals = new Map();
   /** By user. @type {Map<string, { name?: string, picture?: string }>} */
   profiles = new Map();
+  /** The rights of the users who do not have all rights. @type {Map<string, import("./rights.js").Rights>} */
+  rights = new Map();
   /** @type {Set<Timer>} */
   timers = new Set();
   serial = 0;

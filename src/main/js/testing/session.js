@@ -2,6 +2,7 @@
 /** A session, with its requests, grants and waits. Frames for it are buffered while it is offline. */
 import { OPERATIONS } from "./operations.js";
 import { GatewayRefusal, Refusal, refusalFrame } from "./requests.js";
+import { Rights } from "./rights.js";
 
 /** The replies to these operations are not cached, so a retry executes them again. */
 const IS_REPEATED = /^(get|askFor|subscribe|unsubscribe)/;
@@ -43,6 +44,10 @@ export class Session {
     return this.service.profiles.get(this.userId);
   }
 
+  get rights() {
+    return this.service.rights.get(this.userId) ?? Rights.ALL;
+  }
+
   /** The session's grants, oldest first. */
   grants() {
     return this.service.locks.flatMap((lock) => lock.ownerOf(this) ?? []).sort((a, b) => a.token - b.token);
@@ -77,6 +82,7 @@ export class Session {
   /** Runs a request of a channel once, however often it is sent. @param {any} request */
   onRequest(request) {
     const { service } = this;
+    this.rights.check(this, request);
     const known = this.requests.get(request.id);
     if (known?.reply && service.now - known.repliedAt < service.settings["limits.answerKeptMs"]) return this.send(known.reply);
     const waiter = this.waiters().find((each) => each.request === known);

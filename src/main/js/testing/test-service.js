@@ -6,6 +6,7 @@ import { asName, asRef, withoutUnset } from "../base/values.js";
 import { FakeTimers, settle } from "./fake-timers.js";
 import { createSocketClass } from "./memory-socket.js";
 import { GatewayRefusal } from "./requests.js";
+import { Rights } from "./rights.js";
 import { SETTINGS, Service, TAKEN_OVER } from "./service.js";
 
 /** A dummy URL. Each client gets a different one, because the SDK finds a stored session by its URL. */
@@ -14,17 +15,19 @@ let clientCount = 0;
 
 /**
  * @param {any} RTM the class of clients
- * @param {{ fakeTimers?: boolean, settings?: object, profiles?: object }} [options]
+ * @param {{ fakeTimers?: boolean, settings?: object, profiles?: object, allow?: object }} [options]
  * @returns {any}
  */
 export const createTestService = (RTM, options) => {
-  const { fakeTimers = false, profiles = {} } = withoutUnset(options);
+  const { fakeTimers = false, profiles = {}, allow = {} } = withoutUnset(options);
   const settings = withoutUnset(options?.settings);
   for (const name of Object.keys(settings))
     if (!(name in SETTINGS)) throw new Error(`unknown setting ${name}; expected one of ${Object.keys(SETTINGS).join(", ")}`);
+  const rights = new Map(Object.entries(allow).map(([userId, rules]) => [userId, new Rights(rules)]));
   const clock = fakeTimers ? new FakeTimers().install() : undefined;
   const service = new Service(settings);
   service.profiles = new Map(Object.entries(profiles));
+  service.rights = rights;
   const cut = new Set();
   const frozen = new Map();
   const WebSocket = createSocketClass(service, cut, frozen);

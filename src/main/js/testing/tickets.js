@@ -33,15 +33,17 @@ export const ticketOf = (/** @type {import("./owner.js").Owner} */ owner) => {
     throw new GatewayRefusal(-14001, reason);
   }
   const times = { iat: Math.floor(now / 1000), exp: Math.floor((now + lifeMs) / 1000) };
-  const claims = { sub: session.userId, iss: "rtm-locks", ...lock.ref, fencingToken: token, mayWriteStorage: true, ...times };
+  const mayWriteStorage = session.rights.has("storage.write", lock.ref.channel);
+  const claims = { sub: session.userId, iss: "rtm-locks", ...lock.ref, fencingToken: token, mayWriteStorage, ...times };
   return [{ alg: "ES256", typ: "JWT" }, claims, "unsigned"].map(base64Url).join(".");
 };
 
 /** Checks the ticket of a write as a gateway does. @param {any} request @param {Channel} channel @returns {Claims} */
 export const readTicket = (request, { service, ref }) => {
-  const { sub, exp, channel, channelType, lockName, fencingToken } = claimsOf(request.ticket);
+  const { sub, exp, channel, channelType, lockName, fencingToken, mayWriteStorage } = claimsOf(request.ticket);
   if (exp * 1000 + LEEWAY_MS <= service.now) throw refused(EXPIRED);
   if (channel !== ref.channel || channelType !== ref.channelType) throw refused("it is for another channel");
+  if (!mayWriteStorage) throw new GatewayRefusal(-14010, "the ticket's user is not allowed to write to this storage");
   // Add the lock's name to the request, so that an error reply to the write can include it.
   request.lockName = lockName;
   return { sub, lockName, fencingToken };

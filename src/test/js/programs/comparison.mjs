@@ -6,13 +6,16 @@
  * The argument is a file with `url` (a node with one shard and no rate limits), its `settings`, the first `seed`, the number of `rounds`,
  * and the `fields` of all requests, such as "acquireLock.takeOver.reason". Each round has a seed, a channel and users of its own.
  * With `checksCoverage`, the run also fails if a field was never sent or an event never seen.
+ * With the node's `secret`, each user has random rights.
  */
+import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LockService } from "../../../main/js/testing/index.js";
 import { RandomRequests, USERS } from "./random-requests.mjs";
+import { ALLOWED_PROBE, ODD_CHANNEL, randomRules } from "./random-rules.mjs";
 
-const { url, settings, seed, rounds, fields, checksCoverage } = JSON.parse(readFileSync(process.argv[2], "utf8"));
+const { url, settings, seed, rounds, fields, checksCoverage, secret } = JSON.parse(readFileSync(process.argv[2], "utf8"));
 const STEPS_PER_ROUND = 100;
 /** Values that differ from run to run: only their type is compared. */
 const IS_VOLATILE = /^(timestamp|since|updated|waitedMs|sessionId|resumeToken|node|ticket)$/;
@@ -29,7 +32,18 @@ const FIRST_PROBE_ID = 1_000_000;
 /** How long to wait for a ticket that the service in memory has given. */
 const TICKET_MS_MAX = 10_000;
 
-const missing = new Set([...fields, ...WANTED_EVENTS]);
+const FORBIDDEN = [-14010, -12020];
+const OPERATIONS_WITH_RIGHTS = fields.filter((field) => /^(?!unsubscribe)\w+\.channel$/.test(field)).map((field) => field.split(".")[0]);
+
+const missing = new Set(
+  secret ? OPERATIONS_WITH_RIGHTS.flatMap((op) => [`${op} forbidden`, `${op} allowed`]) : [...fields, ...WANTED_EVENTS],
+);
+
+function loginToken(sub, allow) {
+  const parts = [{ alg: "HS256" }, { sub, allow, exp: Math.floor(Date.now() / 1000) + 3600 }];
+  const content = parts.map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
+  return `${content}.${createHmac("sha256", secret).update(content).digest("base64url")}`;
+}
 
 /** One session after another of a user. */
 class Client {
@@ -49,6 +63,8 @@ class Client {
 
   /** Sends a request, and waits for its reply if that cannot be told from the order of frames. */
   async perform(request) {
+    const needsToken = secret && ["login", "renewToken"].includes(request.op);
+    if (needsToken) request = { ...request, token: loginToken(this.userId, this.side.allow[this.userId] ?? ["*=*"]) };
     if (request.op === "login") return this.#login({ ...request, userId: this.userId });
     if (request.op === "close") return this.#close(request.code);
     if (request.afterAcquire) {
@@ -135,8 +151,8 @@ class Side {
   ticket = "";
   #probeId = FIRST_PROBE_ID;
 
-  constructor(WebSocket, channel, users) {
-    Object.assign(this, { WebSocket, channel });
+  constructor(WebSocket, channel, users, allow) {
+    Object.assign(this, { WebSocket, channel, allow });
     this.observer = new Client(this, `observer-${channel}`);
     this.clients = [...users.map((userId) => new Client(this, userId)), this.observer];
   }
@@ -150,7 +166,8 @@ class Side {
    * @param {Side} [model] has done this step already, and shows which tickets are no longer held back
    */
   async collect(sender, model) {
-    const probeOf = (client) => (client === this.observer ? { op: "getLock", withQueue: true } : { op: "getChannelMetadata" });
+    const read = (client) => (client === this.observer ? { op: "getLock", withQueue: true } : { op: "getChannelMetadata" });
+    const probeOf = (client) => (this.allow[client.userId] ? ALLOWED_PROBE : read(client));
     const look = (client) => client.socket && client.ask({ id: this.nextProbeId(), channel: this.channel, ...probeOf(client) });
     await look(sender);
     await Promise.all(this.clients.filter((client) => client !== sender).map(look));
@@ -196,11 +213,12 @@ const noteSent = (path, value) => {
 
 /** @returns the first difference, with the requests that led to it */
 const playRound = async (roundSeed) => {
-  const channel = `round-${roundSeed}-${Date.now().toString(36)}`;
+  const channel = `${secret ? ODD_CHANNEL : "round"}-${roundSeed}-${Date.now().toString(36)}`;
   const users = USERS.map((name) => `${name}-${channel.slice(-5)}`);
   const random = new RandomRequests(roundSeed, channel, users);
-  const service = new LockService({ settings });
-  const sides = [service.WebSocket, globalThis.WebSocket].map((WebSocket) => new Side(WebSocket, channel, users));
+  const allow = secret ? Object.fromEntries(users.map((user) => [user, randomRules(random)])) : {};
+  const service = new LockService({ settings, allow });
+  const sides = [service.WebSocket, globalThis.WebSocket].map((WebSocket) => new Side(WebSocket, channel, users, allow));
   const sent = [];
 
   const step = async (who, request) => {
@@ -211,10 +229,13 @@ const playRound = async (roundSeed) => {
     };
     const memory = await play(sides[0]);
     const node = await play(sides[1], sides[0]);
+    const reply = node[who].map((frame) => JSON.parse(frame)).find(({ id }) => id === request.id);
+    if (reply) missing.delete(`${request.op} ${FORBIDDEN.includes(reply.errorCode) ? "forbidden" : "allowed"}`);
     const other = memory.findIndex((frames, i) => frames.join() !== node[i].join());
     if (other < 0) return undefined;
     const story = sent.map((each) => `${each.who}: ${JSON.stringify(each.request)}`);
-    return [`seed ${roundSeed}`, ...story, `client ${other} in memory:`, ...memory[other], "from the node:", ...node[other]].join("\n");
+    story.unshift(`seed ${roundSeed}, rights ${JSON.stringify(allow)}`);
+    return [...story, `client ${other} in memory:`, ...memory[other], "from the node:", ...node[other]].join("\n");
   };
 
   const draw = (who, id) => {

@@ -94,7 +94,10 @@ test("refusal_isTheUsualError_alsoWithRequire", async () => {
   const error = await locks.takeLease(lock).catch((each) => each);
   assert.ok(error instanceof RtmError);
   const { code, operation, retryable, detail } = error;
-  assert.deepEqual([code, operation, retryable, detail.status, detail.cause, detail.owner], [-14007, "takeLease", true, 409, "BUSY", "alice"]);
+  assert.deepEqual(
+    [code, operation, retryable, detail.status, detail.cause, detail.owner],
+    [-14007, "takeLease", true, 409, "BUSY", "alice"],
+  );
   await assert.rejects(locks.getLock({ channel: "refusals", lockName: "none" }), { errorCode: -14008, retryable: false });
   await assert.rejects(locks.revokeLock({ channel: "refusals", lockName: "l", onwer: "bob" }), { errorCode: -10014, message: /onwer/ });
   await assert.rejects(createBackend({ url }).takeLease(lock), (each) => each.detail.status === 401);

@@ -80,13 +80,28 @@ class ServiceInMemoryTest {
     @Test
     @Tag(Tags.SLOW)
     void randomRequests_haveEveryField_andTheSameFramesAsOnANode(@TempDir Path directory) throws Exception {
+        compare(directory, "");
+    }
+
+    @Test
+    @Tag(Tags.SLOW)
+    void randomRights_allowAndForbidEachOperation_asOnANode(@TempDir Path directory) throws Exception {
+        compare(directory, "0123456789012345678901234567890123456789");
+    }
+
+    /** @param secret of the login tokens, which have random rights; empty for a node that needs no tokens */
+    private static void compare(Path directory, String secret) throws Exception {
         List<String> settings = new ArrayList<>(List.of("cluster.shards", "1", "limits.badFramesPerMinute", "100000"));
+        if (!secret.isEmpty()) {
+            settings.addAll(List.of("auth.mode", "jwt", "auth.hmacSecret", secret));
+        }
         SETTINGS_OF_BOTH.forEach((key, value) -> settings.addAll(List.of(key, value.toString())));
         try (RunningNode node = RunningNode.withoutRateLimits(settings.toArray(String[]::new))) {
             Seeds seeds = new Seeds(4, 21, 21);
             JsonObject comparison = new JsonObject()
                     .put("url", "ws://127.0.0.1:" + node.port() + "/rtm")
                     .put("settings", SETTINGS_OF_BOTH)
+                    .put("secret", secret)
                     .put("seed", seeds.chooseFirst())
                     .put("rounds", seeds.count())
                     .put("fields", requestFields(AsyncApi.read()))

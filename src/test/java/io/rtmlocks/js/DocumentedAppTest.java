@@ -446,7 +446,7 @@ class DocumentedAppTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"locks.test.js", "outage.test.js", "own-client.test.js"})
+    @ValueSource(strings = {"locks.test.js", "rights.test.js", "outage.test.js", "own-client.test.js"})
     @Tag(Tags.SLOW)
     void testOfAnApp_passes(String file) throws Exception {
         NodeRuntime.Outcome outcome =
