@@ -188,6 +188,22 @@ test("frozenTab_whoseCopyWasQuicker_doesNotLogOutThatCopy", inWorld(async (world
   assert.equal((await world.last.welcome({ sessionId: "s2" })).resumeToken, undefined);
 }));
 
+test("frozenTab_whoseFirstLoginTimesOutBeforeItResumes_leavesTheSessionKeyToItsCopy", inWorld(async (world) => {
+  const page = await world.page();
+  const rtm = page.client({ connectTimeoutMs: 1000 });
+  const failure = assert.rejects(rtm.login(), /could not log in/);
+  await turn();
+  page.fire("freeze");
+  const copy = (await page.open()).client();
+  copy.login();
+  const { sessionKey } = await world.last.welcome({ sessionId: "s1" });
+  await world.time.advance(1000);
+  await failure;
+
+  rtm.login();
+  assert.notEqual((await world.last.welcome({ sessionId: "s2" })).sessionKey, sessionKey);
+}));
+
 test("discardedTab_withoutAWarning_resumesItsSession", inWorld(async (world) => {
   const { page } = await holding(world);
   globalThis.document = { wasDiscarded: true };

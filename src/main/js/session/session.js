@@ -371,6 +371,8 @@ export function createSession(options, emit) {
   }
 
   function clear() {
+    // A login can time out before a frozen page gets its `resume`. The page must not keep a session key that a copy of the tab uses.
+    lifecycle.thaw();
     storedSession.remove();
     lifecycle.leave();
     inherited.clear();
