@@ -138,6 +138,15 @@ public final class ClientWorkload {
                 client.requests().request(release);
             }
         }
+        for (JsonObject pending : List.copyOf(client.requests().pendingRequests())) {
+            if (pending.getString("op").equals("acquireLock")
+                    && RandomRequests.STAGE.equals(pending.getString("lockName"))) {
+                JsonObject cancel = Frames.of("cancelAcquire", Frames.lockOf(pending));
+                if (!client.requests().isPending(cancel)) {
+                    client.requests().request(cancel);
+                }
+            }
+        }
         client.requests().subscribeToAll();
     }
 }

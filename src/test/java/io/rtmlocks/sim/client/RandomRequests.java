@@ -30,6 +30,10 @@ final class RandomRequests {
     private static final int RECENT_IDS_MAX = 12;
     private static final int EARLIER_IDS_MAX = 200;
     static final List<String> LOCKS = List.of("k", "l", "m");
+
+    /** The only lock that is ever moderated. Its waiters have to give up when the run winds down. */
+    static final String STAGE = "stage";
+
     private static final List<String> KEYS = List.of("x", "y");
 
     private final Client client;
@@ -55,6 +59,12 @@ final class RandomRequests {
     private JsonObject draw(int perMille) {
         if (perMille < releasePerMille) {
             return release();
+        } else if (perMille < 660) {
+            return acquire();
+        } else if (perMille < 700) {
+            return acquire(new Draft("acquireLock", stage()).maybe(10, "create", () -> true));
+        } else if (perMille < 750 && !client.logins().isEarlierRelease()) {
+            return ofHost();
         } else if (perMille < 750) {
             return acquire();
         } else if (perMille < 780) {
@@ -106,9 +116,11 @@ final class RandomRequests {
     }
 
     private JsonObject acquire() {
-        return maybeList(new Draft("acquireLock", anyLock()))
-                .maybe(85, "create", () -> true)
-                .maybe(70, "ttl", () -> TTL_SECONDS_MIN)
+        return acquire(maybeList(new Draft("acquireLock", anyLock())).maybe(85, "create", () -> true));
+    }
+
+    private JsonObject acquire(Draft draft) {
+        return draft.maybe(70, "ttl", () -> TTL_SECONDS_MIN)
                 .maybe(15, "maxHolders", () -> random.nextInt(4))
                 .maybe(80, "retry", () -> true)
                 .maybe(45, "timeoutMs", () -> random.nextLong(1, TIMEOUT_MILLIS_MAX))
@@ -122,6 +134,43 @@ final class RandomRequests {
                 .maybe(20, "renew", random::nextBoolean)
                 .maybe(14, "takeOver", this::takeOver)
                 .frame;
+    }
+
+    private JsonObject ofHost() {
+        int percent = random.nextInt(PERCENT);
+        if (percent < 25) {
+            return new Draft("setLock", stage())
+                    .maybe(95, "moderated", () -> random.nextInt(10) > 0)
+                    .maybe(80, "ifExists", () -> "update")
+                    .maybe(50, "maxHolders", () -> random.nextInt(4))
+                    .frame;
+        } else if (percent < 60) {
+            return ofWaiter("admitWaiter");
+        } else if (percent < 75) {
+            return ofWaiter("moveWaiter").put("position", random.nextInt(1, 4));
+        } else if (percent < 85) {
+            JsonObject drop = new Draft("dropWaiter", random.nextBoolean() ? stage() : anyLock())
+                    .maybe(50, "reason", () -> "time is up")
+                    .frame;
+            return random.nextBoolean() ? drop.put("userId", anyUser()) : drop.put("all", true);
+        }
+        return percent < 92
+                ? Frames.of("getLock", anyChannel()).put("only", STAGE).put("whole", true)
+                : Frames.of("removeChannel", anyChannel());
+    }
+
+    /** Mostly names a wait of the client's own user, so that many requests succeed. */
+    private JsonObject ofWaiter(String op) {
+        List<LockRef> stages = awaitedLocks().stream()
+                .filter(lock -> lock.name().equals(STAGE))
+                .toList();
+        return stages.isEmpty() || random.nextInt(4) == 0
+                ? Frames.of(op, stage()).put("userId", anyUser())
+                : Frames.of(op, pick(stages)).put("userId", client.logins().user());
+    }
+
+    private LockRef stage() {
+        return new LockRef(anyChannel(), STAGE);
     }
 
     private JsonObject takeOver() {

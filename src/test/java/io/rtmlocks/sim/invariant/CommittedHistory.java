@@ -153,6 +153,8 @@ public final class CommittedHistory {
             LockEvent event = published.event();
             recordEffect(new EventKey(event.channel(), event.seq(), false), FrameWriter.event(event));
             lastSeq.put(event.channel(), event.seq());
+        } else if (effect instanceof Effect.ChannelRemoved removed) {
+            lastSeq.put(removed.channel(), removed.seq());
         } else if (effect instanceof Effect.ChannelRead read) {
             recordEffect(read.snapshot());
         } else if (effect instanceof Effect.SubscriptionStarted subscription && subscription.locks() != null) {

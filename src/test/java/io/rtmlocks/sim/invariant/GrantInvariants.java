@@ -103,6 +103,7 @@ final class GrantInvariants {
                     limitedGrants.contains(grant) || !client.heldLocks().ends().isStated(grant);
             return end.cause() == LockEvent.Cause.REVOKED
                     || end.cause() == LockEvent.Cause.REMOVED
+                    || end.cause() == LockEvent.Cause.CHANNEL_REMOVED
                     || ((end.cause() == LockEvent.Cause.MAX_HOLD || end.cause() == LockEvent.Cause.DEADLINE)
                             && isEndUnknown);
         }

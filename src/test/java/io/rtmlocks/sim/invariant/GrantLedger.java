@@ -8,6 +8,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.sim.client.HeldLocks.Grant;
 import io.rtmlocks.sim.client.HeldLocks.LockRef;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +72,38 @@ public final class GrantLedger {
                 grantsIn(replied).forEach(grant -> entries.putIfAbsent(grant, new Entry(grant, replied.sessionId())));
             } else if (effect instanceof Effect.LockEventPublished published) {
                 ended.addAll(record(published.event(), nowMillis));
+            } else if (effect instanceof Effect.ChannelRemoved removed) {
+                presentByLock.keySet().stream()
+                        .filter(lock -> lock.channel().equals(removed.channel()))
+                        .sorted(Comparator.comparing(LockRef::name))
+                        .forEach(lock -> ended.addAll(record(removalOf(lock, removed), nowMillis)));
             }
         }
         return ended;
+    }
+
+    /** Stands for the event that a lock does not get when its channel is removed. */
+    private static LockEvent removalOf(LockRef lock, Effect.ChannelRemoved removed) {
+        return new LockEvent(
+                LockEvent.Type.REMOVED,
+                lock.channel(),
+                lock.name(),
+                "",
+                0,
+                0,
+                "",
+                null,
+                LockEvent.Cause.CHANNEL_REMOVED,
+                removed.seq(),
+                removed.storage().utcMillis(),
+                false,
+                0,
+                List.of(),
+                null,
+                null,
+                0,
+                "",
+                null);
     }
 
     private List<Entry> record(LockEvent event, long nowMillis) {

@@ -130,6 +130,26 @@ class GrantPauseTest {
         assertThat(secondsUntilGranted(3)).isBetween(PAUSE - 2, PAUSE + 2);
     }
 
+    @Test
+    void duringThePause_aHostAdmitsNobody() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        secondsUntilGranted(3);
+        TestClient host = machines.cluster.login(3, "host");
+        host.callLock("setLock", "stage", "moderated", true);
+        machines.cluster.login(4, "bob").queueFor("stage");
+
+        machines.meet();
+        machines.runFor(2_000);
+        JsonObject refusal = host.callRefused(
+                -14009, host.lockRequest("admitWaiter", "stage").put("userId", "bob"));
+
+        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("GRANTS_PAUSED");
+        secondsUntilGranted(3);
+        assertThat(host.callLock("admitWaiter", "stage", "userId", "bob").getString("owner"))
+                .isEqualTo("bob");
+    }
+
     @ParameterizedTest
     @CsvSource({"3, true", "40, false"})
     void replacedNodesReturn_thePauseStartsAgainOnlyIfTheyHaveServedRecently(long downSeconds, boolean pauses) {
