@@ -193,10 +193,12 @@ test("frozenTab_whoseFirstLoginTimesOutBeforeItResumes_leavesTheSessionKeyToItsC
   const rtm = page.client({ connectTimeoutMs: 1000 });
   const failure = assert.rejects(rtm.login(), /could not log in/);
   await turn();
+  await world.last.accept();
+  const { sessionKey } = world.last.expect("login");
   page.fire("freeze");
   const copy = (await page.open()).client();
   copy.login();
-  const { sessionKey } = await world.last.welcome({ sessionId: "s1" });
+  assert.equal((await world.last.welcome({ sessionId: "s1" })).sessionKey, sessionKey);
   await world.time.advance(1000);
   await failure;
 
