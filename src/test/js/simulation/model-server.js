@@ -102,7 +102,7 @@ class ModelSession extends Session {
     const { service } = this;
     const { fencingToken, cause } = frame;
     const owner = service.ownerWith(fencingToken);
-    if (cause === "REMOVED") service.taken.set(fencingToken, Infinity);
+    if (cause === "REMOVED" || cause === "CHANNEL_REMOVED") service.taken.set(fencingToken, Infinity);
     if (cause === "REVOKED") service.taken.set(fencingToken, owner?.lock.takeOver?.endsAt ?? Infinity);
     if (["MAX_HOLD", "DEADLINE"].includes(cause) && service.shortened.has(owner)) service.taken.set(fencingToken, owner.endsAt);
     super.sendLoss(frame);
@@ -167,6 +167,12 @@ export class ModelServer extends Service {
       if (hasQuorum) session.activeAt = activeAt;
       session.setOnline(hasQuorum);
     }
+  }
+
+  /** Does what a host must do in the end, because nothing else ends a wait for a moderated lock. */
+  dropUnadmitted() {
+    const host = Object.assign(new Session(this, "host", "host"), { send() {} });
+    for (const { ref, isModerated } of this.locks) if (isModerated) host.onRequest({ id: ++this.serial, op: "dropWaiter", ...ref, all: true });
   }
 
   // Connections

@@ -11,7 +11,8 @@ const HOLD_MS = 30_000;
 const APPS_MAX = 6;
 /** What a page may do as soon as it is loaded, before its login is answered. */
 const FIRST_IDEAS = ["acquire", "withLock", "keepLock", "useLock", "handle"];
-const IDEAS_IN_LISTENERS = [...FIRST_IDEAS, "release", "cancel", "revoke", "remove", "look", "subscribe", "renewToken"];
+const IDEAS_IN_LISTENERS = [...FIRST_IDEAS, "release", "cancel", "revoke", "remove", "look", "subscribe", "renewToken",
+  "host", "removeChannel"];
 
 /** What an application may be told when a call fails. */
 const isExplained = (error) =>
@@ -32,6 +33,8 @@ export class App {
   #kept = new Set();
   /** The stores of owners that are watched to the end, each with its lock. */
   owners = [];
+  /** The same for queues. */
+  queues = [];
   /** The app's own calls of `releaseLock` and `commitLock` that are under way. */
   releasesByHand = 0;
   /** The latest one. */
@@ -313,6 +316,7 @@ export class App {
     const kept = this.rtm.lock.keepLock(wish, (grant) => {
       if (!grant) return;
       if (this.witness.expired.has(latest)) this.world.broken("aDeadlineIsFinal", `${this.name} has ${grant.fencingToken} after ${latest}`);
+      if (this.witness.stopped.has(latest)) this.world.broken("aStopIsFinal", `${this.name} has ${grant.fencingToken} after ${latest}`);
       latest = grant.fencingToken;
       this.watch(grant, wish);
     });
@@ -336,6 +340,14 @@ export class App {
     const end = store.subscribe(() => {});
     if (this.world.chance(0.2)) this.owners.push({ lock, store });
     else this.#keep("useOwner", lock, end);
+  }
+
+  useQueue() {
+    const lock = this.draw.lock();
+    const store = this.rtm.lock.queue(lock);
+    const end = store.subscribe(({ waiters }) => waiters.push("added by the app"));
+    if (this.world.chance(0.3)) this.queues.push({ lock, store });
+    else this.#keep("useQueue", lock, end);
   }
 
   useViewers() {
@@ -383,6 +395,15 @@ export class App {
     this.#ask("removeLock", this.draw.remove());
   }
 
+  host() {
+    this.#ask(...this.draw.host());
+  }
+
+  removeChannel() {
+    const { channel, channelType } = this.draw.channel();
+    this.call(`removeChannel ${channel}`, () => this.rtm.removeChannel(channel, { channelType }));
+  }
+
   set() {
     this.#ask("setLock", this.draw.set());
   }
@@ -390,7 +411,7 @@ export class App {
   look() {
     const channel = this.draw.channel();
     this.call("query", () => this.rtm.locks(channel.channel).query());
-    this.#ask("getLock", channel);
+    this.#ask("getLock", this.draw.list());
     this.call("getChannelMetadata", () => this.rtm.storage.getChannelMetadata(channel));
     this.call("ping", () => this.rtm.ping());
     for (const { signal } of this.witness.grants) this.world.chance(0.5) && signal.aborted;

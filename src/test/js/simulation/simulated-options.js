@@ -102,7 +102,24 @@ export class Options {
     const limits = { maxHoldSeconds: this.maybe(0.4, 0, ...SECONDS), maxHolders: this.maybe(0.3, 0, 1, 2) };
     limits.renewable = this.maybe(0.3, false, false, true);
     limits.temporary = this.maybe(0.3, true, false);
+    limits.moderated = this.maybe(0.3, !limits.temporary, false);
     return { ...this.lock(), ttl: this.maybe(0.8, ...TTLS), ifExists: this.maybe(0.8, "keep", "update", "update"), ...limits };
+  }
+
+  /** A call of a host, with its argument. */
+  host() {
+    const waiter = { ...this.lock(), userId: this.user() };
+    const dropped = this.world.chance(0.7) ? waiter : { ...this.lock(), all: true };
+    return this.world.pick([
+      ["admitWaiter", waiter],
+      ["moveWaiter", { ...waiter, position: this.world.pick([1, 2, 9]) }],
+      ["dropWaiter", { ...dropped, reason: this.maybe(0.5, "later") }],
+    ]);
+  }
+
+  list() {
+    const { lockName: only, ...channel } = this.lock();
+    return { ...channel, ...this.maybe(0.3, { only, whole: true }) };
   }
 
   revoke() {

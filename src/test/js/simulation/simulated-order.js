@@ -28,6 +28,8 @@ const EFFECTS = {
   cancelAcquire: (state) => state,
   setLock: (state, { ttl }) => ({ isOwned: false, ...state, ttl }),
   removeLock: () => undefined,
+  removeChannel: () => undefined,
+  dropWaiter: (state) => state,
 };
 
 const CALLS_FOR_A_LIST = ["acquireLock", "releaseLock"];
@@ -82,11 +84,16 @@ export class OrderSimulation extends Simulation {
       commit: () => lock.commitLock({ ...named, storage: write() }),
       release: () => lock.releaseLock(named),
       revoke: () => lock.revokeLock(named),
+      removeChannel: () => {
+        [isOwned, text] = [false, undefined];
+        return this.rtm.removeChannel(channel);
+      },
     };
     const ends = ["commit", "release", "revoke"];
     let [acquired, latestAcquire] = [true, undefined];
     for (let left = this.between(2, 2 * CALLS_MAX); left > 0; left--) {
-      const name = this.pick(["set", "read", "write", ...(isOwned ? ["guardedWrite", "guardedWrite", ...ends] : ["acquire", "acquire"])]);
+      const ofLock = isOwned ? ["guardedWrite", "guardedWrite", ...ends] : ["acquire", "acquire"];
+      const name = this.pick(["set", "read", "write", "removeChannel", ...ofLock]);
       while (name === "commit" && !acquired) await this.advance(10);
       this.trace(`alice calls ${name} in ${channel}`);
       const outcome = calls[name]().catch((error) => fail(`${name} fails: ${error}`));
@@ -122,7 +129,8 @@ export class OrderSimulation extends Simulation {
       const fields = { ...named, ...this.#optionsOf(op, expected) };
       this.trace(`alice calls ${op} ${JSON.stringify(fields)}`);
       const onResult = (result) => result.signal && grants.push(result);
-      const outcome = this.rtm.lock[op](fields).then(onResult, (error) => this.trace(`${op} fails: ${error}`));
+      const call = op === "removeChannel" ? this.rtm.removeChannel(channel) : this.rtm.lock[op](fields);
+      const outcome = call.then(onResult, (error) => this.trace(`${op} fails: ${error}`));
       if (op === "acquireLock") {
         openAcquires++;
         outcome.then(() => openAcquires--);
@@ -141,6 +149,7 @@ export class OrderSimulation extends Simulation {
   /** @param {string} op @param {LockState} state */
   #optionsOf(op, state) {
     if (op === "acquireLock") return { retry: this.chance(0.5), create: !state || this.chance(0.5) };
+    if (op === "dropWaiter") return { userId: "alice" };
     return op === "setLock" ? { ifExists: "update", ttl: this.pick([20, 30, 40]) } : {};
   }
 

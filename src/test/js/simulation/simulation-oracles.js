@@ -73,7 +73,7 @@ export function nothingIsLeftBehind(world) {
 }
 
 export function everySubscriberIsUpToDate(world) {
-  for (const { channels, owners, rtm, name } of world.apps) {
+  for (const { channels, owners, queues, rtm, name } of world.apps) {
     if (rtm.linkState !== "CONNECTED") world.broken("everybodyIsConnected", `${name} is ${rtm.linkState}`);
     for (const [channel, { seq, isIn }] of channels) {
       const now = world.server.channels.get(`MESSAGE/${channel}`)?.seq;
@@ -82,6 +82,9 @@ export function everySubscriberIsUpToDate(world) {
     for (const { lock, store: { state } } of owners)
       if (state.status !== "ready" || state.owner)
         world.broken("everySubscriberIsUpToDate", `${name} shows the free ${lock.channel} ${lock.lockName} as ${JSON.stringify(state)}`);
+    for (const { lock, store: { state } } of queues)
+      if (state.status !== "ready" || state.owners.length || state.waiters.length)
+        world.broken("everySubscriberIsUpToDate", `${name} shows the queue of ${lock.channel} ${lock.lockName} as ${JSON.stringify(state)}`);
   }
 }
 

@@ -15,6 +15,8 @@ export class Witness {
   #holdsOfPages = [];
   /** The fencing tokens of which the page has heard that they ended at a deadline. */
   expired = new Set();
+  /** Those that ended with their channel, or by the revocation or removal of a moderated lock. */
+  stopped = new Set();
 
   constructor(world) {
     this.world = world;
@@ -30,6 +32,8 @@ export class Witness {
     if (!UNDECIDED.includes(errorCode)) this.#handOvers.delete(id);
     if (!errorCode && this.#acquiresOfPages.has(id)) this.#holdsOfPages.push({ ...this.#acquiresOfPages.get(id), fencingToken });
     if (type === "LOCK_LOST" && cause === "DEADLINE") this.expired.add(fencingToken);
+    const isFinal = cause === "CHANNEL_REMOVED" || (frame.moderated && ["REVOKED", "REMOVED"].includes(cause));
+    if (type === "LOCK_LOST" && isFinal) this.stopped.add(fencingToken);
     for (const grant of this.grants)
       if (resumed === false || (type === "LOCK_LOST" && grant.fencingToken === fencingToken)) grant.isTold = true;
     // The SDK does not read the lists that the app asks for.

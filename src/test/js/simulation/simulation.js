@@ -21,6 +21,7 @@ const IDEAS = {
   acquire: 6, withLock: 6, holdLock: 2, keepLock: 4, handle: 4, useLock: 2, useOwner: 2, useViewers: 1, request: 4, steal: 1,
   readers: 2, release: 1, cancel: 1, ask: 2, revoke: 1, remove: 1, set: 2, look: 2, write: 1, renewToken: 2,
   subscribe: 2, unsubscribe: 1, logout: 1, drop: 1, reload: 3, visit: 1, duplicate: 1, leave: 1,
+  host: 2, useQueue: 1, removeChannel: 1,
 };
 const TROUBLES = {
   cut: 4, hang: 3, stall: 3, tunnel: 2, goodbye: 2, freeze: 3, sleep: 2, refuse: 2, away: 1, drain: 1, split: 2, dismiss: 1,
@@ -204,6 +205,7 @@ export class Simulation extends SeededRun {
     let changes;
     do {
       changes = countChanges();
+      this.server.dropUnadmitted();
       await this.advance(HEALING_STEP_MS);
     } while (this.now < TROUBLED_MS + HEALING_MS_MAX && !(countChanges() === changes && this.#isAtRest()));
   }

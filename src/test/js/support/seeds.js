@@ -21,6 +21,7 @@ export const SIMULATION_SEEDS = { quick: 5, full: 200 };
 export const SAVING_SEEDS = { quick: 5, full: 25, deep: 400 };
 export const RETURN_SEEDS = { quick: 7, full: 17, deep: 41 };
 export const ORDER_SEEDS = { quick: 5, full: 41, deep: 1001 };
+export const ROOM_SEEDS = { quick: 5, full: 21, deep: 401 };
 export const FAILOVER_SEEDS = { quick: 5, full: 21, deep: 201 };
 
 /**

@@ -37,6 +37,7 @@
  *       untouched field is offered as a draft.
  *   <li>{@code returns.test.js}: owners keep their locks through slow reloads, visits to other pages, restarts of the service and failing
  *       tokens.
+ *   <li>{@code room-simulation.test.js}: a stage and its queue are what the host has decided, through reloads, outages and removals.
  *   <li>{@code failover.test.js}: clients keep their grants and places when one node fails.
  *   <li>{@code unruly-app.test.js}: every promise settles although callbacks throw or call the client, tokens expire and locks are removed.
  * </ul>
