@@ -9,7 +9,7 @@ const SILENCE_MS = 2500;
  * takes, and rejects if the login is refused. `onLink(isUp, reason)` reports the state of the connection.
  */
 export async function observe(url, channel, { onLock, onList, onStorage = () => {}, onFrame, onLink }) {
-  const rtm = new RTM({ url, userId: "the board", onFrame });
+  const rtm = new RTM({ url, shuffleUrls: false, userId: "the board", onFrame });
   rtm.addEventListener("lock", onLock);
   rtm.addEventListener("storage", onStorage);
   await connected(rtm, onLink);

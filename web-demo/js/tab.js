@@ -8,7 +8,7 @@ async function openTab({ url, userId, channel, withHandle, listeners, onFrame, o
   // A handle from this page's own modules ends with the page.
   const { lockHandle } = withHandle ? await import("../sdk/handle.js") : {};
   const plug = createPlug(WebSocket, onConnect);
-  const rtm = new RTM({ url, userId, WebSocket: plug.WebSocket, onFrame });
+  const rtm = new RTM({ url, shuffleUrls: false, userId, WebSocket: plug.WebSocket, onFrame });
   for (const [type, listener] of Object.entries(listeners)) rtm.addEventListener(type, listener);
   const { held = [], waiting = [] } = await rtm.login();
   await rtm.subscribe(channel, { withLock: true });

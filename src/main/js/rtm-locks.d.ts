@@ -875,17 +875,14 @@ export interface RTMOptions {
    * The URL of a node, such as `wss://example.com/rtm`. An `https:` URL or one relative to the page also works. The default is `/rtm` on
    * the page's own host, under the same path prefix as the SDK if the SDK was loaded from that host.
    *
-   * For a cluster, you can pass the URLs of several nodes. Without `shuffleUrls`, the client starts with the first. When a connection
+   * For a cluster, you can pass the URLs of several nodes. The client starts with a random one. When a connection
    * closes or stops responding, it picks one of the others at random, and when a connection cannot be established, it tries the next in the
    * list. The session continues on the new node, with its locks and its places in queues. A reloaded page finds its session if it passes
    * the same URLs, in any order.
-   * @example new RTM({ url: ["wss://a.example.com/rtm", "wss://b.example.com/rtm"], shuffleUrls: true, userId: "alice" });
+   * @example new RTM({ url: ["wss://a.example.com/rtm", "wss://b.example.com/rtm"], userId: "alice" });
    */
   url?: string | string[];
-  /**
-   * Puts the URLs of `url` in random order, so that pages spread over the nodes. Without it, all pages go to the first node that
-   * works, and have to move when that node fails. The default is false.
-   */
+  /** With false, the client tries the URLs in the given order, so all pages go to the first node that works. The default is true. */
   shuffleUrls?: boolean;
   /** The user ID by which the service and other users know this client. */
   userId: string;
@@ -1012,7 +1009,8 @@ export class LockLostError extends RtmError {
 }
 
 /**
- * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out.
+ * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out. It sends a
+ * large batch a few hundred calls at a time, and the calls that keep or release a held lock go first.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,

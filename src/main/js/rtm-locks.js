@@ -29,7 +29,7 @@ export default class RTM {
   constructor(first, userId, more) {
     const given = readClient(optionsOf(first, userId, more));
     const urls = [given.url ?? defaultUrl()].flat().map(toWebSocketUrl);
-    const options = { ...given, urls: given.shuffleUrls ? shuffled(urls) : urls };
+    const options = { ...given, urls: given.shuffleUrls === false ? urls : shuffled(urls) };
     const events = createEvents();
     const session = createSession(options, withEventAliases(events.emit));
     const { connection, subscriptions, login, logout, renewToken } = session;

@@ -123,8 +123,8 @@ test("onlineTwice_onlyTheFirstPingIsAnswered_moves", inWorld(async (world) => {
   await spareAfter(world, 1000);
 }));
 
-for (const shuffleUrls of [undefined, true])
-  test(`listOfUrls_${shuffleUrls ? "shuffled_clientsSpread" : "byDefault_clientsStartWithTheFirst"}`, inWorld(async (world) => {
+for (const shuffleUrls of [undefined, false])
+  test(`listOfUrls_${shuffleUrls === false ? "inOrder_clientsStartWithTheFirst" : "byDefault_clientsSpread"}`, inWorld(async (world) => {
     const url = Object.freeze([...URLS, "ws://three/rtm"]);
     const page = await world.page();
     setMaxListeners(0, page.window);
@@ -134,7 +134,7 @@ for (const shuffleUrls of [undefined, true])
     Math.random = random;
     await turn();
     const counts = url.map((each) => world.server.connections.filter((connection) => connection.url === each).length);
-    if (shuffleUrls) assert.ok(Math.min(...counts) >= 20, `${counts}`);
+    if (shuffleUrls !== false) assert.ok(Math.min(...counts) >= 20, `${counts}`);
     else assert.deepEqual(counts, [90, 0, 0]);
   }));
 

@@ -7,11 +7,14 @@ import {
 } from "./simulation/planted-defects.js";
 import { FailoverSimulation } from "./simulation/simulated-failover.js";
 import { ReturnSimulation } from "./simulation/simulated-returns.js";
+import { RoomSimulation } from "./simulation/simulated-room.js";
 import { SavingSimulation } from "./simulation/simulated-saving.js";
 import { sdkOfPage } from "./simulation/simulated-tab.js";
 import { Simulation } from "./simulation/simulation.js";
 import { TabStorage } from "./support/page.js";
-import { FAILOVER_SEEDS, RETURN_SEEDS, SAVING_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./support/seeds.js";
+import {
+  FAILOVER_SEEDS, RETURN_SEEDS, ROOM_SEEDS, SAVING_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds,
+} from "./support/seeds.js";
 
 /** With the seeds of the full run, the simulations detect an SDK that breaks a promise. These tests belong to that run. */
 
@@ -171,6 +174,12 @@ const MUTATIONS = [
     aPageThatReturnsBeginsAnew: [sending(without("resumeToken")), RETURN],
     ownersRetryTooSeldom: [scaledTimeouts(60), "everybodyIsBack"],
     aRefusedTokenIsNotReplaced: [firstTokenOnly, "everybodyIsBack"],
+  }],
+  [RoomSimulation, ROOM_SEEDS, {
+    aMutedSpeakerAsksAgain: [receiving(without("moderated")), "theHostDecides"],
+    aReloadedPageLetsItsSeatGo: [receiving(without("held")), "theHostDecides"],
+    aRetryCreatesTheLock: [sending((frame) => ("create" in frame ? { ...frame, create: true } : frame)), "aClosedRoomStaysClosed"],
+    theWholeQueueIsNotRead: [sending((frame) => ({ ...frame, whole: undefined, withQueue: true })), "theHostSeesEverybody"],
   }],
   [FailoverSimulation, FAILOVER_SEEDS, {
     ownersMoveTooLate: [scaledTimeouts(5), "aFailedNodeCostsNoGrant"],

@@ -248,7 +248,7 @@ test("url_thatTheBrowserRefuses_isSkipped", inMemory(async ({ service }) => {
       super(url, protocol);
     }
   }
-  await service.login("carol", { WebSocket: Strict, url: ["ws://one/rtm", "wss://two/rtm"] });
+  await service.login("carol", { WebSocket: Strict, shuffleUrls: false, url: ["ws://one/rtm", "wss://two/rtm"] });
   await assert.rejects(service.login("dave", { WebSocket: Strict, url: ["ws://one/rtm", "ws://two/rtm"] }), /insecure/);
 }));
 

@@ -44,6 +44,7 @@ export function createAcquireRequests(
     return start("acquireLock", fields, {
       ...inherited.claim(fields),
       waitMs: fields.retry ? timeoutMs : 0,
+      isRenewal: claim.lastToken !== undefined || !!machine.tokenOf(claim.request.refs[0]),
       onWaiting,
       onWanted,
       /** @param {AcquireReply} reply @param {Request} request */

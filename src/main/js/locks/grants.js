@@ -33,7 +33,7 @@
 import { VALID_PART, latestJump, now, startTimer } from "../base/clock.js";
 import { LockLostError, endingOf, forbidsRetry } from "../base/errors.js";
 import { forEachListener } from "../base/events.js";
-import { channelKeyIn, channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
+import { channelKeyIn, channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import { Acquired, AskedTicket, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
@@ -89,10 +89,10 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @param {() => boolean} options.isLoginPartial a shard was down at the latest login, so heartbeats say nothing about its locks
  * @param {(lock: GrantRef, earliest?: number) => Promise<unknown>} options.askShard
  * @param {(lock: GrantRef) => boolean} options.isLeaving
- * @param {() => import("../transport/requests.js").Request[]} options.acquires the acquire requests that have no reply yet
+ * @param {(lock: Ref) => import("../transport/requests.js").Request[]} options.acquiresOf its acquire requests that have no reply yet
  * @param {OnEnd} options.onEnd
  */
-export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShard, isLeaving, acquires, onEnd }) {
+export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShard, isLeaving, acquiresOf, onEnd }) {
   const ends = createGrantEnds(roundTripMs);
   /** @type {Map<string, Grant>} */
   const held = new Map();
@@ -133,23 +133,13 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /**
-   * Returns, by lock, the earliest time at which an unanswered acquire with `maxHoldSeconds` could end the grant. If the owner acquires its
-   * lock again with a shorter limit, the service applies that limit before the client gets the reply.
+   * An unanswered acquire with `maxHoldSeconds` may end the grant too. If the owner acquires its lock again with a shorter limit, the
+   * service applies that limit before the client gets the reply.
    */
-  const pendingCaps = () => {
-    /** @type {Map<string, number>} */
-    const caps = new Map();
-    for (const { sentAt = Infinity, fields } of acquires()) {
-      if (!fields.maxHoldSeconds || fields.maxHoldSeconds < 0) continue;
-      const cap = boundOf(sentAt, 1000 * fields.maxHoldSeconds);
-      for (const key of keysOf(fields)) caps.set(key, Math.min(cap, caps.get(key) ?? Infinity));
-    }
-    return caps;
-  };
-
-  const latestEndOf = (/** @type {Grant} */ { lock, isStated }, /** @type {Map<string, number>} */ caps) => {
+  const latestEndOf = (/** @type {Grant} */ { lock, isStated }) => {
     if (!isStated) return Infinity;
-    return Math.min(ends.endsAt(lock), caps.get(keyOf(lock)) ?? Infinity);
+    const caps = acquiresOf(lock).map(({ sentAt = Infinity, fields }) => boundOf(sentAt, 1000 * (fields.maxHoldSeconds ?? Infinity)));
+    return Math.min(ends.endsAt(lock), ...caps);
   };
 
   const provenUntilOf = (/** @type {Grant} */ { base, validMs, awayUntil }) => Math.max(base + validMs, awayUntil);
@@ -161,9 +151,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /** Ends the grant if its time is over. @returns {{ validMs: number, checkInMs: number }} */
-  const review = (/** @type {Grant} */ grant, caps = pendingCaps()) => {
+  const review = (/** @type {Grant} */ grant) => {
     const provenUntil = provenUntilOf(grant);
-    const endsAt = latestEndOf(grant, caps);
+    const endsAt = latestEndOf(grant);
     const ms = Math.min(provenUntil, endsAt) - now();
     if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     if (ms > 0) return { validMs: ms, checkInMs: ms };
@@ -183,11 +173,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
 
   /** Ends the expired grants of these locks, and sets the timer for the earliest possible end of the others. */
   const watch = (/** @type {Ref[]} */ locks) => {
-    const caps = pendingCaps();
     let checkInMs = CHECK_MS;
     for (const lock of locks) {
       const grant = get(lock);
-      if (grant) checkInMs = Math.min(checkInMs, review(grant, caps).checkInMs);
+      if (grant) checkInMs = Math.min(checkInMs, review(grant).checkInMs);
     }
     if (!held.size) return;
     if (now() + checkInMs < checkAt) {

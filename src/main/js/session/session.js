@@ -131,7 +131,7 @@ export function createSession(options, emit) {
     isLoginPartial,
     askShard: (lock, earliest) => proofs.askShard(lock, earliest),
     isLeaving: (lock) => claims.isHandingOver(lock) || lifecycle.isAdopted(),
-    acquires: () => requests.all().filter(({ op }) => op === "acquireLock"),
+    acquiresOf: (lock) => requests.matching("acquireLock", lock),
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });

@@ -246,6 +246,12 @@ export function createLockOrder(transmit, sendPing) {
       for (const later of after(request)) if (later.sends) places.get(later)?.overtaken.add(request);
     },
 
+    /** A request whose turn has come has to wait for another reason. @param {Request} request */
+    delay(request) {
+      const place = places.get(request);
+      if (place) place.isHeldBack = true;
+    },
+
     /** Makes a postponed request wait for its turn, even if it frees a lock. @param {Request} request */
     holdBack(request) {
       const place = places.get(request);

@@ -11,6 +11,7 @@
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
  * | PENDING, BACKOFF | it is due, but has to wait for an earlier request (lock-order.js) | PENDING, until its turn |
+ * | PENDING | it is due, but too many others are on their way (send-window.js) | PENDING, until there is room |
  * | PENDING, SENT | it is due, but the node could not serve it (node-abilities.js) | settled, forgotten |
  * | SENT | a reply that came out of turn (lock-order.js) | PENDING with a new id, until its turn |
  * | SENT | any other reply | settled, forgotten |
@@ -20,10 +21,11 @@
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
 import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
-import { lockRefOf, overlap } from "../base/lock-ref.js";
+import { keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
+import { createSendWindow } from "./send-window.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
@@ -48,6 +50,10 @@ const LAST_REPLY_MS = 1000;
 /** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
 
+/** Whether a request keeps the session or a lock, or frees a lock, and so never waits behind a batch. @param {Request} request */
+const skipsBatch = ({ op, fields, isPatient, isRenewal }) =>
+  isPatient || isRenewal || /^(ping|logout|renew|sub|unsub|cancel)/.test(op) || (op !== "acquireLock" && !!fields.fencingToken);
+
 /**
  * @typedef {object} Request
  * @property {number} id
@@ -66,6 +72,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {number} postponements how often it was answered and then had to be sent again
  * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
  * @property {import("../locks/claim.js").Claim[]} [earlierClaims] for a channel's removal: the claims that it ends
+ * @property {boolean} [isRenewal] it asks for a lock that the session may own
  * @property {boolean} [wasForbidden]
  * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]
@@ -99,7 +106,14 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const pending = new Set();
   /** @type {Map<number, Request>} */
   const byId = new Map();
-  const order = createLockOrder((request) => transmit(request), () => start("ping", {}, { isPatient: true }).promise);
+  /** By each lock that they name, or else by their channel. @type {Map<string, Set<Request>>} */
+  const byLock = new Map();
+  /** @type {Set<Request>} */
+  const backingOff = new Set();
+  const transmit = (/** @type {Request} */ request) => void transmitWith(send, request);
+  const sendPing = () => start("ping", {}, { isPatient: true }).promise;
+  const order = createLockOrder(transmit, sendPing);
+  const [acquireWindow, otherWindow] = [createSendWindow(transmit, sendPing), createSendWindow(transmit, sendPing)];
   let lastSerial = 0;
   let isWarned = false;
   let roundTripMs = 0;
@@ -107,11 +121,19 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const all = () => [...pending];
   /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
-    all().filter((request) => request.op === op && overlap(request.fields, ref));
+    [...new Set(keysOf(ref).flatMap((key) => [...(byLock.get(key) ?? [])]))]
+      .filter((request) => request.op === op && overlap(request.fields, ref))
+      .sort((a, b) => a.serial - b.serial);
+
+  /** Acquires have a rate limit of their own, and must not delay the work that is done under their grants. @param {Request} request */
+  const windowOf = ({ op }) => (op === "acquireLock" ? acquireWindow : otherWindow);
 
   const forget = (/** @type {Request} */ request) => {
     pending.delete(request);
     byId.delete(request.id);
+    for (const key of keysOf(request.fields)) if (byLock.get(key)?.delete(request) && !byLock.get(key)?.size) byLock.delete(key);
+    backingOff.delete(request);
+    windowOf(request).remove(request);
     order.remove(request);
     clearTimeout(request.deadline);
     clearTimeout(request.backoff);
@@ -136,6 +158,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const request = { id, serial, op, fields, text, waitMs, startedAt, sends: 0, postponements: 0, mustArrive, ...deferred(), ...more };
     pending.add(request);
     byId.set(id, request);
+    for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Set()).add(request));
     order.add(request);
     const setDeadline = () => {
       request.waitEndsAt = now() + waitMs;
@@ -170,6 +193,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const transmitWith = (sendText, request) => {
     const { sentAt, sends } = request;
     request.backoff = undefined;
+    backingOff.delete(request);
     if (!pending.has(request) || order.holdsBack(request)) return false;
     if (order.isNeedless(request)) {
       request.endedWithoutEffect = true;
@@ -182,6 +206,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       abandon(request, sends ? objection.reason : objection, true);
       return false;
     }
+    if (!sends && !skipsBatch(request) && !windowOf(request).admits(request)) {
+      order.delay(request);
+      return false;
+    }
     if (!sends && isCoveredByEarlier(request)) renumber(request, nextId());
     if (!sends) shortenWait(request);
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
@@ -191,8 +219,6 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     else Object.assign(request, { sentAt, sends });
     return isSent;
   };
-
-  const transmit = (/** @type {Request} */ request) => void transmitWith(send, request);
 
   /** Whether to retry a request after an error that is not final, instead of reporting the error to its caller. */
   const repeats = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
@@ -241,11 +267,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
     const waitsForTurn = errorCode === RATE_LIMITED && order.before(request).some(order.isPostponed);
     if (waitsForTurn) return order.holdBack(request);
-    const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
+    const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * backingOff.size : 0;
     // The last attempt of a throttled wait comes at its timeout, so that the caller learns why it has failed.
     const { waitMs, waitEndsAt = Infinity } = request;
     const delayMsMax = errorCode === RATE_LIMITED && waitMs ? waitEndsAt - now() : Infinity;
     request.backoff = startTimer(transmit, Math.min(delayMs + queueMs, delayMsMax), request);
+    backingOff.add(request);
   };
 
   /** @param {Request} request @param {number} errorCode @returns whether it is sent again with a new login token */
@@ -269,7 +296,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const request = byId.get(reply.id);
     if (!request) return;
     const error = reply.errorCode && new RtmError(reply);
-    if (reply.errorCode === RATE_LIMITED) warnOfThrottling(error);
+    if (reply.errorCode === RATE_LIMITED) {
+      warnOfThrottling(error);
+      for (const window of [acquireWindow, otherWindow]) window.onThrottled();
+    }
     if (repeats(request, reply.errorCode))
       return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
     if (awaitsNewToken(request, reply.errorCode) || repeatsInTurn(request, reply)) return;

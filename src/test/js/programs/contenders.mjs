@@ -10,7 +10,7 @@ import RTM from "../../../main/js/rtm-locks.js";
 const clients = new Map();
 
 function start({ userId, token, url, channel, overHttp }) {
-  const rtm = new RTM({ url, userId, getToken: () => token, ...(overHttp && { WebSocket: HttpSocket }) });
+  const rtm = new RTM({ url, shuffleUrls: false, userId, getToken: () => token, ...(overHttp && { WebSocket: HttpSocket }) });
   const tell = (event) => process.stdout.write(`${userId} ${event}\n`);
   const hold = ({ signal }) => {
     tell("granted");

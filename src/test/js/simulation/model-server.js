@@ -172,7 +172,8 @@ export class ModelServer extends Service {
   /** Does what a host must do in the end, because nothing else ends a wait for a moderated lock. */
   dropUnadmitted() {
     const host = Object.assign(new Session(this, "host", "host"), { send() {} });
-    for (const { ref, isModerated } of this.locks) if (isModerated) host.onRequest({ id: ++this.serial, op: "dropWaiter", ...ref, all: true });
+    for (const { ref, isModerated } of this.locks)
+      if (isModerated) host.onRequest({ id: ++this.serial, op: "dropWaiter", ...ref, all: true });
   }
 
   // Connections

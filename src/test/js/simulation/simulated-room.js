@@ -122,7 +122,8 @@ export class RoomSimulation extends Simulation {
 
   /** A call of the host, which must fail if and only if `mustFail`. */
   #call(op, fields, mustFail = false) {
-    const judge = (error) => !!error === mustFail || this.broken("theHostDecides", `${op} ${JSON.stringify(fields)}: ${error ?? "succeeds"}`);
+    const judge = (error) =>
+      !!error === mustFail || this.broken("theHostDecides", `${op} ${JSON.stringify(fields)}: ${error ?? "succeeds"}`);
     this.host.rtm.lock[op]({ ...STAGE, ...fields }).then(() => judge(), judge);
   }
 

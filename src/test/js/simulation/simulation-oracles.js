@@ -84,7 +84,7 @@ export function everySubscriberIsUpToDate(world) {
         world.broken("everySubscriberIsUpToDate", `${name} shows the free ${lock.channel} ${lock.lockName} as ${JSON.stringify(state)}`);
     for (const { lock, store: { state } } of queues)
       if (state.status !== "ready" || state.owners.length || state.waiters.length)
-        world.broken("everySubscriberIsUpToDate", `${name} shows the queue of ${lock.channel} ${lock.lockName} as ${JSON.stringify(state)}`);
+        world.broken("everySubscriberIsUpToDate", `${name} shows the idle ${lock.channel} ${lock.lockName} as ${JSON.stringify(state)}`);
   }
 }
 

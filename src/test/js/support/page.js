@@ -54,11 +54,11 @@ export class Page {
     return Object.assign(this, { RTM, RtmError });
   }
 
-  /** A client of this page, not logged in. */
+  /** A client of this page, not logged in. It tries its URLs in order, so that a script knows the node. */
   client(options = {}) {
     globalThis.sessionStorage = this.storage;
     const { WebSocket } = this.world.server;
-    return new this.RTM({ url: "ws://one/rtm", userId: "alice", WebSocket, ...options });
+    return new this.RTM({ url: "ws://one/rtm", shuffleUrls: false, userId: "alice", WebSocket, ...options });
   }
 
   /** A client that is logged in. */
