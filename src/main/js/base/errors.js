@@ -22,9 +22,11 @@ export const OUTCOME_UNKNOWN = [-14002, -12018];
 /** These errors are not final: a retry with the same id may still succeed. */
 export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
 
+const FINAL_CAUSES = ["CHANNEL_REMOVED", "DROPPED", "MODERATED", "NOT_ADMITTED", "NOT_MODERATED"];
+
 /** Whether a request that the service has refused may succeed later. @param {number} errorCode @param {string} [cause] */
 export const isRetryable = (errorCode, cause = "") =>
-  UNDECIDED.includes(errorCode) || (errorCode === BUSY && !["CHANNEL_REMOVED", "DROPPED", "MODERATED"].includes(cause));
+  UNDECIDED.includes(errorCode) || (errorCode === BUSY && !FINAL_CAUSES.includes(cause));
 
 /**
  * Whether a grant or a wait has ended in such a way that only the app may ask for the lock again.

@@ -180,12 +180,11 @@ export const OPERATIONS = {
       waiter.session.refuse(waiter.request, refusal);
     }
     storage.write({ op: "removeChannelMetadata" }, { userId: session.userId, now: service.now, bytesMax: 0 });
-    const wasUsed = counts.removedLocks + counts.removedKeys > 0;
-    if (wasUsed) channel.publish("withStorage", channel.storageEvent("SNAPSHOT", ""));
     session.reply(request, counts);
-    if (!wasUsed) return;
+    if (!counts.removedLocks && !counts.removedKeys) return;
     channel.seq++;
     channel.publish("withLock", channel.snapshotEvent());
+    channel.publish("withStorage", channel.storageEvent("SNAPSHOT", ""));
   },
 
   commitLock(session, request, channel) {

@@ -29,8 +29,8 @@ const TIMED_EVENTS = ["heartbeat", "QUEUE", "WAITING", "LOCK_WANTED"];
 const WANTED_EVENTS = ["DEADLOCK", "LOCK_ENDING", "LOCK_KEPT", "LOCK_LOST"];
 /** The ids of the requests that only observe. */
 const FIRST_PROBE_ID = 1_000_000;
-/** How long to wait for a ticket that the service in memory has given. */
-const TICKET_MS_MAX = 10_000;
+/** How long to wait for a ticket or a snapshot that the service in memory has given. */
+const LATE_MS_MAX = 10_000;
 
 const FORBIDDEN = [-14010, -12020];
 const OPERATIONS_WITH_RIGHTS = fields.filter((field) => /^(?!unsubscribe)\w+\.channel$/.test(field)).map((field) => field.split(".")[0]);
@@ -103,10 +103,19 @@ class Client {
 
   /** Waits for so many replies with tickets, and appends them to the frames. */
   async collectTickets(count) {
-    const endsAt = Date.now() + TICKET_MS_MAX;
+    const endsAt = Date.now() + LATE_MS_MAX;
     while (this.tickets.length < count && Date.now() < endsAt) await sleep(1);
     this.ticketCount = this.tickets.length;
     this.frames.push(...this.tickets.splice(0).sort((a, b) => a.id - b.id));
+  }
+
+  /** A node reads the snapshots of a removed channel in a request of its own, so they may come after the reply to a probe. */
+  async collectSnapshots(count) {
+    const snapshots = () => this.frames.filter(({ eventType }) => eventType === "SNAPSHOT");
+    const endsAt = Date.now() + LATE_MS_MAX;
+    while (snapshots().length < count && Date.now() < endsAt) await sleep(1);
+    this.snapshotCount = snapshots().length;
+    this.frames.sort((a, b) => (a.id >= FIRST_PROBE_ID) - (b.id >= FIRST_PROBE_ID));
   }
 
   /** On a new connection. The former one stays if the login is refused. */
@@ -165,12 +174,14 @@ class Side {
    * The frames of each client since the last call, when the shard has answered all of them: first `sender`, who may be overtaken.
    * @param {Side} [model] has done this step already, and shows which tickets are no longer held back
    */
-  async collect(sender, model) {
+  async collect(sender, model, op) {
     const read = (client) => (client === this.observer ? { op: "getLock", withQueue: true } : { op: "getChannelMetadata" });
     const probeOf = (client) => (this.allow[client.userId] ? ALLOWED_PROBE : read(client));
     const look = (client) => client.socket && client.ask({ id: this.nextProbeId(), channel: this.channel, ...probeOf(client) });
     await look(sender);
     await Promise.all(this.clients.filter((client) => client !== sender).map(look));
+    if (op === "removeChannel")
+      await Promise.all(this.clients.map((client, i) => client.collectSnapshots(model?.clients[i].snapshotCount ?? 0)));
     await Promise.all(this.clients.map((client, i) => client.collectTickets(model?.clients[i].ticketCount ?? 0)));
     const lists = this.clients.map(({ frames }) => frames.splice(0));
     this.#noteTokens(lists);
@@ -225,7 +236,7 @@ const playRound = async (roundSeed) => {
     sent.push({ who, request });
     const play = async (side, model) => {
       await side.clients[who].perform(request);
-      return side.collect(side.clients[who], model);
+      return side.collect(side.clients[who], model, request.op);
     };
     const memory = await play(sides[0]);
     const node = await play(sides[1], sides[0]);

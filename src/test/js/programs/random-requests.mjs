@@ -14,7 +14,7 @@ const ACQUIRE_ODDS = [[0.02], [0.03, 0.03, 0.15, 0.5], [0.03, 0.15, 0.5]];
 const HIGH_ODDS = [0.7, 0.9, 0.97];
 const USUAL_OPTIONS = ["acquireLock.create", "acquireLock.retry", "changeWait.takeOver", "takeOver.noticeSeconds"];
 /** Operations that are drawn more often than the others. */
-const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, setLock: 4, admitWaiter: 3 };
+const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, setLock: 4 };
 
 export class RandomRequests {
   #oddsByName = new Map();
@@ -26,6 +26,9 @@ export class RandomRequests {
     this.listsInTen = this.pick([1, 4, 7]);
     this.acquireOdds = this.pick(ACQUIRE_ODDS);
     this.ops = Object.keys(OPERATIONS).flatMap((op) => Array((WEIGHTS[op] ?? 1) * this.pick([1, 1, 3])).fill(op));
+    /** Some rounds begin by setting moderated locks, because an acquire would soon create plain ones. */
+    this.stagesToSet = this.locks.slice(0, this.pick([0, 0, 1, 3]));
+    if (this.stagesToSet.length) this.ops.push(...Array(8).fill(["admitWaiter", "admitWaiter", "moveWaiter"]).flat());
   }
 
   below(max) {
@@ -57,6 +60,8 @@ export class RandomRequests {
 
   /** @param {{ tokenCount: number, acquireIds: number[] }} past what a request can refer to */
   next(past, op = this.pick(this.ops)) {
+    if (op !== "login" && this.stagesToSet.length)
+      return { op: "setLock", channel: this.channel, lockName: this.stagesToSet.pop(), moderated: true, maxHolders: this.pick([0, 1, 2]) };
     const { needs = [], options = [] } = OPERATIONS[op];
     const needed = needs.map((name) => (Array.isArray(name) ? name[Number(this.below(10) < this.listsInTen)] : name));
     return { op, ...Object.fromEntries(needed.map((name) => [name, VALUES[name](this, past)])), ...this.options(op, options, past) };
