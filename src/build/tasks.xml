@@ -89,7 +89,8 @@
 
   <!-- The Java client, and the in-memory service for tests of Java programs. -->
   <property name="client.files" value="io/rtmlocks/client/,io/rtmlocks/support/time/BootClock.*"/>
-  <property name="testing.files" value="io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/wire/"/>
+  <property name="testing.files"
+            value="io/rtmlocks/auth/Right*,io/rtmlocks/auth/LocksMax.*,io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/wire/"/>
   <property name="jar.time" value="1980-02-01T00:00:00"/>
 
   <target name="small-jars">

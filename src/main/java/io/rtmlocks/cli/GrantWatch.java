@@ -33,7 +33,7 @@ final class GrantWatch {
     }
 
     private static final long NO_DEADLINE = Long.MAX_VALUE / 2;
-    private static final Set<String> TAKEN_AWAY = Set.of("REVOKED", "REMOVED");
+    private static final Set<String> TAKEN_AWAY = Set.of("REVOKED", "REMOVED", "CHANNEL_REMOVED");
     private static final String UNCERTAIN = "UNCERTAIN";
 
     /** A longer gap between two polls means that this process was suspended or stalled. */

@@ -140,7 +140,8 @@ final class LockAcquisition {
                     ExitStatus.LOGIN_REFUSED,
                     "The login was refused: " + cause.getMessage() + ". See --user and --token.");
         }
-        String remedy = refusal.code() == ErrorCode.NO_SUCH_LOCK.number() ? " Use --create to create it." : "";
+        boolean mayCreate = refusal.code() == ErrorCode.NO_SUCH_LOCK.number() && !refusal.isDismissal();
+        String remedy = mayCreate ? " Use --create to create it." : "";
         return new FailedException(
                 EXIT_STATUSES.getOrDefault(refusal.code(), ExitStatus.SERVICE_UNAVAILABLE), message + "." + remedy);
     }

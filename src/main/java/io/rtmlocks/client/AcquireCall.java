@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *            |   calls of this client are behind it  |            |
  * ACQUIRING  | refused                               | DONE       | the call fails
  * any        | a later call has removed the lock     | see below  | the call fails, and gives up
+ * TURNS      | the call ahead was dismissed, or lost | DONE       | the call fails (LockTurns.refuseWaiting)
+ *            |   the lock by a removal               |            |
  * TURNS      | timeout, while another call of this   | DONE       | the call fails
  *            |   client is still ahead of it         |            |
  * ACQUIRING  | timeout                               | ACQUIRING  | cancelAcquire; the reply decides
@@ -168,8 +170,12 @@ final class AcquireCall {
         return grants.isDone();
     }
 
-    boolean mayLiftLimit() {
-        return options.mayLiftLimit();
+    /**
+     * Whether this call would create the removed lock again for any number of holders. A shared call counts even if no limit is stated,
+     * because an earlier release does not state it.
+     */
+    boolean mayLiftLimit(LocksException removal) {
+        return options.createsWithoutLimit() && (options.isShared() || removal.removedMaxHolders().isPresent());
     }
 
     List<LockTurns> turns() {
@@ -204,6 +210,9 @@ final class AcquireCall {
             if (failure == null) {
                 onGranted(sent, reply);
             } else if (state != State.ACQUIRING || timedOut != null || !isEndOfPlace(failure)) {
+                if (state == State.ACQUIRING && failure instanceof LocksException refusal) {
+                    turns.forEach(lock -> lock.refuseWaiting(refusal));
+                }
                 fail(failure);
             } else if (sent.equals(deadlockedRequest)) {
                 queueAgain();
@@ -311,7 +320,7 @@ final class AcquireCall {
     /** Ends the call without a lock. */
     void fail(Throwable failure) {
         leaveTurns();
-        boolean isBusy = failure instanceof LocksException refusal && refusal.code() == LocksException.NOT_ACQUIRED;
+        boolean isBusy = failure instanceof LocksException refusal && refusal.isBusy();
         grants.completeExceptionally(isBusy && timedOut != null ? timedOut : failure);
     }
 

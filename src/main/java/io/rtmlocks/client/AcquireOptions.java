@@ -30,8 +30,6 @@ public final class AcquireOptions {
     /** The fields whose durations a renewal restarts, provided that nobody is waiting for the lock. */
     private static final List<String> TIMES = List.of("maxHoldSeconds", "keepSeconds", MIN_HOLD);
 
-    private static final List<String> OF_NEW_LOCK = List.of("create", "ttl", "maxHolders");
-
     private final Map<String, Object> fields;
     private final @Nullable Duration timeout;
     private final Listeners listeners;
@@ -243,17 +241,12 @@ public final class AcquireOptions {
 
     /**
      * The fields of the {@code acquireLock} request that renews a grant that was acquired with these options. If the grant has been lost
-     * meanwhile, the service treats the renewal as a new acquire. The original options for creating the lock are therefore repeated, so
-     * that the request does not create the lock with other settings, unless they {@linkplain #mayLiftLimit lack its
-     * limit}.
+     * meanwhile, the service treats the renewal as a new acquire. So it never has {@code create}, which would bring a removed lock back.
      */
     Map<String, Object> renewalFields(AcquireOptions terms) {
         Map<String, Object> renewal = new LinkedHashMap<>(terms.fields);
         renewal.keySet().removeIf(name -> !TIMES.contains(name) && !name.equals("note"));
         renewal.put("mode", mode());
-        if (fields.containsKey("create") && !mayLiftLimit()) {
-            OF_NEW_LOCK.forEach(name -> renewal.computeIfAbsent(name, fields::get));
-        }
         return renewal;
     }
 
@@ -262,9 +255,8 @@ public final class AcquireOptions {
         return fields.containsKey("keepSeconds") || fields.containsKey(MIN_HOLD);
     }
 
-    /** Whether these options would create a removed lock again for any number of holders, although it may have had a limit. */
-    boolean mayLiftLimit() {
-        return isShared() && fields.containsKey("create") && !fields.containsKey("maxHolders");
+    boolean createsWithoutLimit() {
+        return fields.containsKey("create") && !fields.containsKey("maxHolders");
     }
 
     boolean isShared() {

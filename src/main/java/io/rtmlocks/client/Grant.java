@@ -39,6 +39,9 @@ public final class Grant implements AutoCloseable {
     /** Whether the grant was released, even after its loss. Confined to the event loop. */
     private boolean isReleased;
 
+    /** Kept apart from the validity, which may have run out before the service could report this. */
+    private volatile @Nullable LocksException removal;
+
     Grant(SessionLocks locks, LockTurns turns, Validity validity, AcquireOptions options) {
         this.locks = locks;
         this.turns = turns;
@@ -128,9 +131,9 @@ public final class Grant implements AutoCloseable {
 
     /**
      * Calls the listener when the lock is lost, or immediately if it has been lost already. The listener receives the cause:
-     * {@code REVOKED}, {@code REMOVED}, {@code OFFLINE}, {@code MAX_HOLD}, {@code DEADLINE}, {@code CLOSED}, {@code SESSION_LOST} if the
-     * service no longer knows this client's session, {@code TAKEN_OVER} if another connection has resumed it, or {@code UNCERTAIN} if the
-     * service has been silent for 98 % of the lock's ttl.
+     * {@code REVOKED}, {@code REMOVED}, {@code CHANNEL_REMOVED}, {@code OFFLINE}, {@code MAX_HOLD}, {@code DEADLINE}, {@code CLOSED},
+     * {@code SESSION_LOST} if the service no longer knows this client's session, {@code TAKEN_OVER} if another connection has resumed it,
+     * or {@code UNCERTAIN} if the service has been silent for 98 % of the lock's ttl.
      *
      * <p>When {@link #validFor} reaches zero, the listener is called without waiting for a message from the service. If {@link #endsIn} has
      * run out, the cause is {@code MAX_HOLD}, {@code DEADLINE} or, for a take-over, {@code REVOKED}. The listener is called even while
@@ -146,6 +149,22 @@ public final class Grant implements AutoCloseable {
     /** Returns who revoked the lock and why. The result is empty unless {@link #onLost} has reported {@code REVOKED}. */
     public Optional<Revocation> revocation() {
         return validity.revocation();
+    }
+
+    /**
+     * Returns the failure that a waiting call gets if this grant has ended because its lock or channel was removed, or its moderated lock
+     * revoked. Before your code asks for a lost lock again by itself, check {@link LocksException#isDismissal} and
+     * {@link LocksException#removedMaxHolders}.
+     */
+    public Optional<LocksException> removal() {
+        return Optional.ofNullable(removal).map(LocksException::copy);
+    }
+
+    void end(Validity.Loss loss) {
+        if (loss.failure() != null) {
+            removal = loss.failure();
+        }
+        validity.end(loss);
     }
 
     /**

@@ -31,7 +31,11 @@ final class Guards {
             "revokeLock",
             Set.of("channelType", "owner", "fencingToken"),
             "removeLock",
-            Set.of("channelType", "onlyIfFree", "fencingToken"));
+            Set.of("channelType", "onlyIfFree", "fencingToken"),
+            "setLock",
+            Set.of("moderated"),
+            "dropWaiter",
+            Set.of("channelType", "userId"));
 
     /**
      * For each guard, the words in an unknown field name that suggest that the caller meant this guard. The list for {@code revision}
@@ -45,7 +49,9 @@ final class Guards {
             "revision", List.of("revision", "rev", "version", "lock", "fencing", "ticket"),
             "storage", List.of("data", "metadata", "items", "values"),
             "owner", List.of("owner", "user", "holder"),
-            "onlyIfFree", List.of("free"));
+            "onlyIfFree", List.of("free"),
+            "moderated", List.of("moderated", "moderator", "moderation"),
+            "userId", List.of("user", "waiter", "owner"));
 
     private Guards() {}
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -38,14 +39,16 @@ import java.util.stream.Stream;
  * </pre>
  *
  * A channel's storage is shared by its locks, so its reads, writes and commits also wait for a postponed commit, and for a read or write
- * that is held back. Reads and writes are never repeated here.
+ * that is held back. Reads and writes are never repeated here. A channel's removal counts as a request for each of its locks and for its
+ * storage.
  *
  * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire.
  * Confined to the event loop.
  */
 final class LockOrder {
     /** These must not happen twice, because somebody else may have the lock by then. So they cannot be repeated to repair the order. */
-    private static final Set<String> IRREVERSIBLE = Set.of("removeLock", "revokeLock", "commitLock");
+    private static final Set<String> IRREVERSIBLE = 
+ Set.of("removeLock", "revokeLock", "commitLock", "removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
 
     /** The operations whose success is undone by an earlier request of the same kind that takes effect afterwards. */
     private static final Set<String> OVERWRITING = Set.of("setLock", "askForLock");
@@ -55,7 +58,7 @@ final class LockOrder {
     /** The place of a request in the queues of its locks. */
     private final class Place {
         private final Request request;
-        private final List<LockRef> locks;
+        private final Set<LockRef> locks = new LinkedHashSet<>();
         private final long number = ++lastNumber;
 
         /** The earlier requests that may take effect after the attempts under the request's current id. */
@@ -69,9 +72,8 @@ final class LockOrder {
         private boolean isHeldBack;
         private boolean wasRefused;
 
-        Place(Request request, List<LockRef> locks) {
+        Place(Request request) {
             this.request = request;
-            this.locks = locks;
         }
 
         boolean waitsFor(Place earlier) {
@@ -84,7 +86,8 @@ final class LockOrder {
                         && earlier.request.purpose() == Purpose.KEEPS_LOCK
                         && !earlier.request.isInFlight();
             }
-            if (earlier.isStorageCall() || !sharesLockWith(earlier)) {
+            boolean isRemovalInvolved = request.removesChannel() || earlier.request.removesChannel();
+            if (!isRemovalInvolved && (earlier.isStorageCall() || !sharesLockWith(earlier))) {
                 return earlier.isPostponed;
             }
             if (isStorageCall()) {
@@ -150,6 +153,10 @@ final class LockOrder {
     private final Consumer<Request> onAwaited;
     private final Map<Request, Place> places = new HashMap<>();
     private final Map<LockRef, Queue> queues = new HashMap<>();
+
+    /** The pending removals of each channel. */
+    private final Map<LockRef, List<Place>> removals = new HashMap<>();
+
     private long lastNumber;
 
     /**
@@ -166,12 +173,26 @@ final class LockOrder {
         boolean changesLock =
                 Stream.of(IRREVERSIBLE, OVERWRITING, OTHER_CHANGES).anyMatch(ops -> ops.contains(request.operation()));
         if (changesLock || request.isStorageCall()) {
-            List<LockRef> locks = new ArrayList<>(request.locks());
-            request.storageChannel().ifPresent(locks::add);
-            Place place = new Place(request, locks);
+            Place place = new Place(request);
             places.put(request, place);
-            place.locks.forEach(
-                    lock -> queues.computeIfAbsent(lock, key -> new Queue()).all.add(place));
+            request.locks().forEach(lock -> join(place, lock));
+            request.storageChannel().ifPresent(channel -> join(place, channel));
+            if (request.removesChannel()) {
+                LockRef channel = request.storageChannel().orElseThrow();
+                queues.keySet().stream().filter(lock -> lock.ofChannel().equals(channel)).toList().forEach(lock -> join(place, lock));
+                removals.computeIfAbsent(channel, key -> new ArrayList<>()).add(place);
+            }
+        }
+    }
+
+    /** Adds the request to a lock's queue, where it also finds the pending removals of the channel. */
+    private void join(Place place, LockRef lock) {
+        Queue queue = queues.computeIfAbsent(lock, key -> new Queue());
+        for (Place each : Stream.concat(removals.getOrDefault(lock.ofChannel(), List.of()).stream(), Stream.of(place)).toList()) {
+            if (each.locks.add(lock)) {
+                queue.all.add(each);
+                queue.setHeldBack(each);
+            }
         }
     }
 
@@ -183,6 +204,8 @@ final class LockOrder {
         place.isPostponed = false;
         place.setHeldBack(false);
         resumeAfter(place);
+        request.storageChannel().ifPresent(channel ->
+                removals.computeIfPresent(channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
         for (LockRef lock : place.locks) {
             queues.computeIfPresent(
                     lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,6 +91,9 @@ final class LockTurns {
 
     /** The id of the latest {@code acquireLock}. Each release carries it, so that a delayed release cannot end a later grant. */
     private long acquireId;
+
+    /** For each pending request of {@link #onEnding}: the sequence number of the last call before it. */
+    private final List<Long> ownEndArrivals = new ArrayList<>(0);
 
     /** The number of unanswered renewals and commits. The next call for the lock does not start until it is zero. */
     private int pendingChanges;
@@ -270,9 +274,10 @@ final class LockTurns {
     /** Records the grant for the current call. Returns whether it can go to the caller without a confirmation from the shard. */
     boolean onGranted(Validity validity, AcquireOptions options) {
         state = State.GRANTED;
-        setGrant(new Grant(locks, this, validity, options));
+        Grant granted = new Grant(locks, this, validity, options);
+        setGrant(granted);
         if (validity.fencingToken() <= lostToken) {
-            validity.end(latestLoss);
+            granted.end(latestLoss);
             return true;
         }
         return locks.isLongEnough(validity);
@@ -295,8 +300,7 @@ final class LockTurns {
     /** Handles a session event about this lock, such as {@code LOCK_LOST}. */
     void onEvent(Frame event) {
         switch (event.text("type")) {
-            case "LOCK_LOST" ->
-                lose(event.number("fencingToken"), new Validity.Loss(event.text("cause"), Revocation.of(event)));
+            case "LOCK_LOST" -> lose(event.number("fencingToken"), Validity.Loss.of(event));
             case "WAITING" -> call().ifPresent(call -> call.onWaiting(event));
             case "DEADLOCK" -> call().ifPresent(call -> call.onDeadlock(event));
             case "LOCK_WANTED" -> onOwnerEvent("LOCK_WANTED", event);
@@ -343,20 +347,48 @@ final class LockTurns {
             lostToken = token;
             latestLoss = loss;
         }
-        if (grant == null || grant.token() > token) {
+        if (grant != null && grant.token() > token) {
             return;
         }
         Grant lost = grant;
-        lost.validity().end(loss);
-        if (loss.cause().equals("REMOVED")) {
-            locks.refuseAsRemoved(
-                    calls().stream().filter(AcquireCall::mayLiftLimit).toList());
+        if (lost != null) {
+            lost.end(loss);
+        }
+        if (loss.failure() != null) {
+            refuseWaiting(loss.failure());
+        }
+        if (lost == null) {
+            return;
         }
         if (current != null && has(lost)) {
             current.handOut();
         } else if (has(lost)) {
             free();
         }
+    }
+
+    /**
+     * Passes the end of the grant or wait at the service on to the calls behind it, if they would undo that end: by queueing again after a
+     * {@linkplain LocksException#isDismissal dismissal}, or by creating a removed lock without its limit.
+     */
+    void refuseWaiting(LocksException failure) {
+        boolean isRemoval = failure.code() == LocksException.NO_SUCH_LOCK && failure.detail().equals("REMOVED");
+        if (failure.isDismissal() || isRemoval) {
+            long lastArrival = ownEndArrivals.stream().findFirst().orElse(Long.MAX_VALUE);
+            locks.refuse(
+                    waiting.stream()
+                            .filter(call -> call.place().arrival() <= lastArrival)
+                            .filter(call -> failure.isDismissal() || call.mayLiftLimit(failure))
+                            .toList(),
+                    failure);
+        }
+    }
+
+    /** Spares the calls that are made after this client's own request to end the lock's grants or waits, until it is answered. */
+    void onEnding(CompletableFuture<Frame> request) {
+        Long lastArrival = locks.turnOrder().lastArrival();
+        ownEndArrivals.add(lastArrival);
+        var unused = request.whenComplete((reply, failure) -> ownEndArrivals.remove(lastArrival));
     }
 
     /**

@@ -64,8 +64,8 @@ import org.jspecify.annotations.Nullable;
  * that queue. If your program needs more, raise {@code limits.acquirePerSecond} on the nodes, or use several clients.
  *
  * <p>Calls that change the same lock take effect in their order, even if you do not wait for their futures. While one is queued or retried,
- * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it. Removing a lock fails this
- * client's earlier calls that are waiting for it.
+ * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it. Removing a lock or its
+ * channel fails this client's earlier calls that are waiting for it.
  */
 public final class LocksClient implements AutoCloseable {
     /** The operations that {@link #request} refuses, because the client has methods for them or sends them automatically. */
@@ -157,7 +157,7 @@ public final class LocksClient implements AutoCloseable {
     }
 
     private static Optional<Grant> emptyIfBusy(LocksException failure) {
-        if (failure.code() != LocksException.NOT_ACQUIRED) {
+        if (!failure.isBusy()) {
             throw failure;
         }
         return Optional.empty();
@@ -280,6 +280,99 @@ public final class LocksClient implements AutoCloseable {
             RequestCheck.check("changeWait", terms.fields());
             return session.locks().scheduler().submit(() -> session.locks().changeWait(lock, terms));
         });
+    }
+
+    /**
+     * Grants a moderated lock to a user who is waiting for it. Admitting an owner changes nothing. Like the other calls for waiters, this
+     * needs the right {@code revoke}.
+     *
+     * <p>Create such a lock with a {@link #request} for {@code setLock} that has {@code moderated}. Read its whole queue with
+     * {@code getLock}, {@code only} and {@code whole}.
+     *
+     * @return the fencing token of the user's grant
+     * @throws LocksException with the detail {@code NOT_MODERATED}, {@code NOT_WAITING} if the user has no online client that is waiting,
+     *     or {@code BUSY} if no seat is free
+     */
+    public long admitWaiter(String channel, String lockName, String userId) {
+        return Waits.forReply(admitWaiterAsync(channel, lockName, userId));
+    }
+
+    /** Like {@link #admitWaiter}, but does not block. */
+    public CompletableFuture<Long> admitWaiterAsync(String channel, String lockName, String userId) {
+        return request("admitWaiter", waiterFields(channel, lockName, userId)).thenApply(reply -> reply.number("fencingToken"));
+    }
+
+    /**
+     * Moves a user in the queue of a moderated lock, but never ahead of a take-over.
+     *
+     * @param position counts users, not clients. 1 is first, and a position past the end is last
+     * @return the position that the user has now
+     * @throws LocksException with the detail {@code NOT_MODERATED} or {@code NOT_WAITING}
+     */
+    public int moveWaiter(String channel, String lockName, String userId, int position) {
+        return Waits.forReply(moveWaiterAsync(channel, lockName, userId, position));
+    }
+
+    /** Like {@link #moveWaiter}, but does not block. */
+    public CompletableFuture<Integer> moveWaiterAsync(String channel, String lockName, String userId, int position) {
+        Map<String, Object> fields = waiterFields(channel, lockName, userId);
+        fields.put("position", position);
+        return request("moveWaiter", fields).thenApply(reply -> (int) reply.number("position"));
+    }
+
+    /**
+     * Ends a user's waits for a lock, which need not be moderated. They fail with the detail {@code DROPPED}.
+     *
+     * @param reason at most 200 characters, which the user gets from {@link LocksException#drop}
+     * @return the number of waits that have ended, which can be 0
+     */
+    public int dropWaiter(String channel, String lockName, String userId, @Nullable String reason) {
+        return Waits.forReply(dropWaiterAsync(channel, lockName, userId, reason));
+    }
+
+    /** Like {@link #dropWaiter}, but does not block. */
+    public CompletableFuture<Integer> dropWaiterAsync(String channel, String lockName, String userId, @Nullable String reason) {
+        return drop(waiterFields(channel, lockName, userId), reason);
+    }
+
+    /** Like {@link #dropWaiter}, for all users. */
+    public int dropAllWaiters(String channel, String lockName, @Nullable String reason) {
+        return Waits.forReply(dropAllWaitersAsync(channel, lockName, reason));
+    }
+
+    /** Like {@link #dropAllWaiters}, but does not block. */
+    public CompletableFuture<Integer> dropAllWaitersAsync(String channel, String lockName, @Nullable String reason) {
+        Map<String, Object> fields = new LockRef(channelType, channel, lockName).fields();
+        fields.put("all", true);
+        return drop(fields, reason);
+    }
+
+    private CompletableFuture<Integer> drop(Map<String, Object> fields, @Nullable String reason) {
+        if (reason != null) {
+            fields.put("reason", reason);
+        }
+        return request("dropWaiter", fields).thenApply(reply -> (int) reply.number("dropped"));
+    }
+
+    private Map<String, Object> waiterFields(String channel, String lockName, String userId) {
+        Map<String, Object> fields = new LockRef(channelType, channel, lockName).fields();
+        fields.put("userId", Objects.requireNonNull(userId, "userId"));
+        return fields;
+    }
+
+    /**
+     * Deletes the locks and the storage of a channel. Its grants and waits end with {@code CHANNEL_REMOVED}, and its subscribers receive
+     * empty snapshots. A later request begins an empty channel. This needs the rights {@code remove} and {@code storage.write} for the
+     * whole channel, and also succeeds if the channel does not exist.
+     */
+    public RemovedChannel removeChannel(String channel) {
+        return Waits.forReply(removeChannelAsync(channel));
+    }
+
+    /** Like {@link #removeChannel}, but does not block. */
+    public CompletableFuture<RemovedChannel> removeChannelAsync(String channel) {
+        return request("removeChannel", channel(channel).channelFields())
+                .thenApply(reply -> new RemovedChannel((int) reply.number("removedLocks"), (int) reply.number("removedKeys")));
     }
 
     /** Subscribes to the lock events of a channel. The listener receives a snapshot of all locks first, and then each change. */

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Thrown when a request is invalid, or the service refuses it or does not reply in time. The error codes are listed in
  * {@code src/docs/reference/errors.md#error-codes}.
@@ -18,6 +22,7 @@ public final class LocksException extends RuntimeException {
     static final int FAILED = -14001;
     static final int RATE_LIMITED = -10021;
     static final int MALFORMED = -10014;
+    static final int USER_ID_NOT_LEGAL = -10006;
     static final int CHANNEL_NOT_LEGAL = -10008;
     static final int CHANNEL_TYPE_NOT_LEGAL = -10019;
     static final int LOCK_NAME_NOT_LEGAL = -14005;
@@ -30,6 +35,10 @@ public final class LocksException extends RuntimeException {
     private final boolean isRetryable;
     private boolean isUnknownOperation;
     private long retryAfterMillis;
+    private boolean isModerated;
+    private int removedMaxHolders;
+    private String droppedBy = "";
+    private String dropReason = "";
 
     /** Creates a failure that the client has detected itself, such as a timeout. */
     LocksException(String operation, int code, String reason, String detail) {
@@ -54,6 +63,30 @@ public final class LocksException extends RuntimeException {
         return new LocksException("acquireLock", NO_SUCH_LOCK, "the lock was removed", "REMOVED", false);
     }
 
+    /** The failure of an acquire call whose channel is removed, as the service reports it to its waiters. */
+    static LocksException channelRemoved() {
+        return new LocksException("acquireLock", NOT_ACQUIRED, "the channel was removed", "CHANNEL_REMOVED", false);
+    }
+
+    /** What a {@code LOCK_LOST} means for those who want the lock next; null if they can simply ask for it. */
+    static @Nullable LocksException ofLoss(Frame event) {
+        LocksException failure = switch (event.text("cause")) {
+            case "REMOVED" -> removed();
+            case "CHANNEL_REMOVED" -> channelRemoved();
+            case "REVOKED" -> event.flag("moderated")
+                    ? new LocksException("acquireLock", NOT_ACQUIRED, "the moderated lock was revoked", "REVOKED", false)
+                    : null;
+            default -> null;
+        };
+        return failure == null ? null : failure.withLock(event);
+    }
+
+    private LocksException withLock(Frame lock) {
+        isModerated = lock.flag("moderated");
+        removedMaxHolders = (int) lock.number("maxHolders");
+        return this;
+    }
+
     /** The refusal of an argument, before the call has had any effect. */
     static LocksException invalid(String operation, int code, String reason) {
         return new LocksException(operation, code, reason, "", false);
@@ -69,12 +102,19 @@ public final class LocksException extends RuntimeException {
                 reply.flag("retryable"));
         refusal.isUnknownOperation = reply.text("operation").equals("RTMOperation");
         refusal.retryAfterMillis = reply.number("retryAfterMs");
-        return refusal;
+        refusal.droppedBy = reply.object("detail").text("droppedBy");
+        refusal.dropReason = reply.object("detail").text("reason");
+        return refusal.withLock(reply.object("detail"));
     }
 
     /** The same failure with the stack of the calling thread. */
     LocksException copy() {
-        return new LocksException(operation, code, String.valueOf(getMessage()), detail, isRetryable);
+        LocksException copy = new LocksException(operation, code, String.valueOf(getMessage()), detail, isRetryable);
+        copy.isModerated = isModerated;
+        copy.removedMaxHolders = removedMaxHolders;
+        copy.droppedBy = droppedBy;
+        copy.dropReason = dropReason;
+        return copy;
     }
 
     /** Returns the operation that failed, such as {@code acquireLock}, or {@code login} if the service refused the client itself. */
@@ -95,6 +135,30 @@ public final class LocksException extends RuntimeException {
     /** Returns whether the call may succeed if you try again later. */
     public boolean isRetryable() {
         return isRetryable;
+    }
+
+    /**
+     * Returns whether somebody has sent this client away: its wait was dropped, the channel was removed, or a moderated lock was revoked or
+     * removed. Code that asks for a lock again by itself must stop then.
+     */
+    public boolean isDismissal() {
+        boolean isEndOfModeratedLock = isModerated && (code == NO_SUCH_LOCK || detail.equals("REVOKED"));
+        return isEndOfModeratedLock || detail.equals("DROPPED") || detail.equals("CHANNEL_REMOVED");
+    }
+
+    /** Returns who has dropped the wait and why. The result is empty unless the detail is {@code DROPPED}. */
+    public Optional<Revocation> drop() {
+        return droppedBy.isEmpty() ? Optional.empty() : Optional.of(new Revocation(droppedBy, dropReason));
+    }
+
+    /** Returns the {@code maxHolders} of the lock whose removal has caused this failure, so that you can create it with the same limit. */
+    public OptionalInt removedMaxHolders() {
+        return code == NO_SUCH_LOCK && removedMaxHolders > 0 ? OptionalInt.of(removedMaxHolders) : OptionalInt.empty();
+    }
+
+    /** Whether the lock exists, but is not available at the moment. */
+    boolean isBusy() {
+        return code == NOT_ACQUIRED && !isDismissal() && !detail.equals("MODERATED");
     }
 
     boolean isRateLimited() {

@@ -3,15 +3,21 @@ package io.rtmlocks.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the connected node can take, as its reply to the login states. Requests that it would mishandle are not sent.
  *
  * @param frameBytesMax the size above which the node closes the connection; 0 if the node does not state it
- * @param guardsRemovals whether the node knows the {@code fencingToken} of a removal or revocation. If not, it would ignore that guard
+ * @param guardsRemovals whether the node knows the {@code fencingToken} of a removal or revocation, moderated locks and the removal of
+ *     channels. If not, it would ignore their fields
  */
 record NodeAbilities(long frameBytesMax, boolean guardsRemovals) {
+
+    private static final Set<String> NEWER_OPERATIONS = Set.of("removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
+    private static final Map<String, String> NEWER_FIELDS =
+            Map.of("removeLock", "fencingToken", "revokeLock", "fencingToken", "setLock", "moderated", "getLock", "whole");
 
     static NodeAbilities of(Frame loginReply) {
         return new NodeAbilities(loginReply.number("frameBytesMax"), loginReply.flag("guardsRemovals"));
@@ -28,11 +34,17 @@ record NodeAbilities(long frameBytesMax, boolean guardsRemovals) {
             int code = writesStorage ? LocksException.STORAGE_TOO_LARGE : LocksException.FAILED;
             return LocksException.invalid(operation, code, reason);
         }
-        boolean isRemoval = operation.equals("removeLock") || operation.equals("revokeLock");
-        if (isRemoval && fields.containsKey("fencingToken") && !guardsRemovals) {
-            String reason = "this node would ignore the 'fencingToken' of " + operation + ": upgrade all nodes first";
-            return new LocksException(operation, LocksException.UNAVAILABLE, reason, "UPGRADING");
+        return guardsRemovals ? null : refusalOfEarlierRelease(operation, fields);
+    }
+
+    private static @Nullable LocksException refusalOfEarlierRelease(String operation, Map<String, ?> fields) {
+        String field = NEWER_FIELDS.get(operation);
+        boolean hasNewerField = field != null && fields.containsKey(field) && !Boolean.FALSE.equals(fields.get(field));
+        if (!hasNewerField && !NEWER_OPERATIONS.contains(operation)) {
+            return null;
         }
-        return null;
+        String problem = hasNewerField ? "would ignore the '" + field + "' of " : "does not know ";
+        String reason = "this node " + problem + operation + ": upgrade all nodes first";
+        return new LocksException(operation, LocksException.UNAVAILABLE, reason, "UPGRADING");
     }
 }

@@ -37,13 +37,17 @@ final class RawRequest {
 
     /** The fields of each operation that {@link LocksClient#request} can send. */
     static final Map<String, List<String>> FIELDS = Map.ofEntries(
-            Map.entry("setLock", inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary")),
+            Map.entry("setLock", inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary moderated")),
             Map.entry("askForLock", inChannel("lockName message")),
             Map.entry("commitLock", inChannel("lockName lockNames fencingToken storage majorRevision then")),
             Map.entry("revokeLock", inChannel("lockName owner fencingToken reason")),
-            Map.entry("getLock", inChannel("withQueue only")),
+            Map.entry("getLock", inChannel("withQueue only whole")),
             Map.entry("getTicket", inChannel("lockName fencingToken afterAcquire")),
             Map.entry("removeLock", inChannel("lockName fencingToken onlyIfFree")),
+            Map.entry("admitWaiter", inChannel("lockName userId")),
+            Map.entry("moveWaiter", inChannel("lockName userId position")),
+            Map.entry("dropWaiter", inChannel("lockName userId all reason")),
+            Map.entry("removeChannel", inChannel("")),
             Map.entry("getChannelMetadata", inChannel("")),
             Map.entry("setChannelMetadata", OF_WRITE),
             Map.entry("updateChannelMetadata", OF_WRITE),
@@ -79,6 +83,13 @@ final class RawRequest {
     }
 
     private void checkRemoval(Map<String, ?> given) {
+        if (operation.equals("removeChannel")) {
+            for (String name : given.keySet()) {
+                if (!inChannel("").contains(String.valueOf(name))) {
+                    throw refusal("'" + name + "' is unknown, and the request would remove the whole channel");
+                }
+            }
+        }
         if (operation.equals(REMOVE_KEYS) && !given.containsKey("data")) {
             for (String name : given.keySet()) {
                 if (!OF_WRITE.contains(String.valueOf(name))) {

@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the values of a request by the rules of the service, and refuses them with its error codes. A call does this before it changes
@@ -24,6 +25,7 @@ final class RequestCheck {
     private static final long KEEP_SECONDS_MAX = 86_400;
     private static final long NOTICE_SECONDS_MAX = 60;
     private static final long HOLDERS_MAX = 1_000_000;
+    private static final long POSITION_MAX = 1_000_000;
 
     private static final String NAME =
             "1 to " + LockNames.BYTES_MAX + " bytes of text without control characters, other than '_admin'";
@@ -39,6 +41,7 @@ final class RequestCheck {
             name("lockName", LocksException.LOCK_NAME_NOT_LEGAL),
             name("only", LocksException.LOCK_NAME_NOT_LEGAL),
             name("to", LocksException.MALFORMED),
+            name("userId", LocksException.USER_ID_NOT_LEGAL),
             rule(
                     "lockNames",
                     "a list of 1 to " + LOCK_NAMES_MAX + " names",
@@ -54,6 +57,7 @@ final class RequestCheck {
             integer("keepSeconds", 1, KEEP_SECONDS_MAX),
             integer(AcquireOptions.MIN_HOLD, 1, KEEP_SECONDS_MAX),
             integer("noticeSeconds", 0, NOTICE_SECONDS_MAX),
+            integer("position", 1, POSITION_MAX),
             integer("revision", -1, SAFE_INTEGER_MAX),
             integer("majorRevision", -1, SAFE_INTEGER_MAX),
             rule("fencingToken", "a positive integer", value -> value.toString().matches("[0-9]{1,18}")),
@@ -71,6 +75,9 @@ final class RequestCheck {
             word("then", "release", "remove"),
             flag("renewable"),
             flag("temporary"),
+            flag("moderated"),
+            flag("whole"),
+            flag("all"),
             flag("withQueue"),
             flag("afterAcquire"),
             flag("onlyIfFree"));
@@ -94,9 +101,25 @@ final class RequestCheck {
             String reason = "only one of 'keepSeconds', 'minHoldSeconds' and the mode \"shared\" can be used";
             throw LocksException.invalid(operation, LocksException.MALFORMED, reason);
         }
+        String conflict = conflictIn(operation, fields);
+        if (conflict != null) {
+            throw LocksException.invalid(operation, LocksException.MALFORMED, conflict);
+        }
         if (fields.get(AcquireOptions.TAKE_OVER) instanceof Map<?, ?> takeOver) {
             check(operation, takeOver);
         }
+    }
+
+    private static @Nullable String conflictIn(String operation, Map<?, ?> fields) {
+        Predicate<String> isSet = field -> Boolean.TRUE.equals(fields.get(field));
+        if (isSet.test("moderated") && isSet.test("temporary")) {
+            return "'moderated' and 'temporary' cannot be used together";
+        }
+        if (isSet.test("whole") && !fields.containsKey("only")) {
+            return "'whole' requires 'only'";
+        }
+        boolean isUnclearDrop = operation.equals("dropWaiter") && isSet.test("all") == fields.containsKey("userId");
+        return isUnclearDrop ? "exactly one of 'userId' and 'all' is required" : null;
     }
 
     private static boolean isIdentifier(Object value) {

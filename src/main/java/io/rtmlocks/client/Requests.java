@@ -93,9 +93,13 @@ final class Requests {
             return operation.endsWith("ChannelMetadata");
         }
 
+        boolean removesChannel() {
+            return operation.equals("removeChannel");
+        }
+
         /** The channel whose storage the request reads or writes. */
         Optional<LockRef> storageChannel() {
-            boolean usesStorage = isStorageCall() || (operation.equals("commitLock") && frame.containsKey("storage"));
+            boolean usesStorage = isStorageCall() || removesChannel() || (operation.equals("commitLock") && frame.containsKey("storage"));
             return usesStorage ? Optional.of(LockRef.channelOf(frame)) : Optional.empty();
         }
 
@@ -172,7 +176,11 @@ final class Requests {
             "revokeLock",
             "getLock",
             "getTicket",
-            "removeLock");
+            "removeLock",
+            "removeChannel",
+            "admitWaiter",
+            "moveWaiter",
+            "dropWaiter");
 
     private static final long BACKOFF_MILLIS = 500;
 

@@ -4,7 +4,7 @@ package io.rtmlocks.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who is taking a lock from this client, and why.
+ * Says who is taking a lock or a place in its queue from this client, and why.
  *
  * @param revokedBy a user ID, or the name that an operator gave
  * @param reason an explanation for this client's user, or an empty string

@@ -49,7 +49,7 @@ final class SessionLocks {
 
     // Indexes of the locks, so that the cost of a frame does not grow with the calls that are waiting.
     private final Set<LockTurns> granted = new LinkedHashSet<>();
-    private final Map<LockRef, Integer> lockCountsByChannel = new HashMap<>();
+    private final Map<LockRef, Set<LockTurns>> locksByChannel = new HashMap<>();
 
     /** When this client replied to each heartbeat of the connection, by its number. */
     private final Map<Long, Long> heartbeatReplies = new LinkedHashMap<>();
@@ -104,34 +104,43 @@ final class SessionLocks {
     }
 
     /**
-     * Sends a request of the application. If it removes a lock, the acquire calls that were made earlier fail like the service's waiters.
-     * One that still waits inside this client, or is being retried, would otherwise create the lock again.
+     * Sends a request of the application. If it removes a lock or a channel, the acquire calls that were made earlier fail like the
+     * service's waiters. One that still waits inside this client, or is being retried, would otherwise create the lock again.
      */
     CompletableFuture<Frame> start(Requests.Purpose purpose, String operation, Map<String, Object> fields) {
-        boolean refusesWaiters = operation.equals("removeLock")
-                ? !Boolean.TRUE.equals(fields.get("onlyIfFree"))
-                : operation.equals("commitLock") && "remove".equals(fields.get("then"));
-        if (!refusesWaiters) {
+        LocksException ofWaiters = switch (operation) {
+            case "removeChannel" -> LocksException.channelRemoved();
+            case "removeLock" -> Boolean.TRUE.equals(fields.get("onlyIfFree")) ? null : LocksException.removed();
+            case "commitLock" -> "remove".equals(fields.get("then")) ? LocksException.removed() : null;
+            default -> null;
+        };
+        if (ofWaiters == null && !operation.equals("revokeLock") && !operation.equals("dropWaiter")) {
             return requests.start(purpose, operation, fields);
         }
-        List<AcquireCall> earlier = LockRef.allOf(fields).stream()
-                .flatMap(lock -> Stream.ofNullable(locks.get(lock)))
-                .flatMap(lock -> lock.calls().stream())
-                .toList();
-        Requests.Request removal = requests.start(purpose, operation, fields);
+        List<LockTurns> affected = locksEndedBy(operation, fields);
+        List<AcquireCall> earlier = ofWaiters == null
+                ? List.of()
+                : affected.stream().flatMap(lock -> lock.calls().stream()).toList();
+        Requests.Request request = requests.start(purpose, operation, fields);
+        affected.forEach(lock -> lock.onEnding(request));
         CompletableFuture<Frame> result = new CompletableFuture<>();
-        var unused = removal.whenComplete((reply, failure) -> {
-            if (failure == null) {
-                refuseAsRemoved(earlier);
+        var unused = request.whenComplete((reply, failure) -> {
+            if (failure == null && ofWaiters != null) {
+                refuse(earlier, ofWaiters);
             }
             Scheduler.complete(result, reply, failure);
         });
         return result;
     }
 
-    void refuseAsRemoved(List<AcquireCall> calls) {
-        turnOrder.inOneStep(() ->
-                calls.stream().filter(call -> !call.isDone()).forEach(call -> call.abort(LocksException.removed())));
+    private List<LockTurns> locksEndedBy(String operation, Map<String, Object> fields) {
+        return operation.equals("removeChannel")
+                ? List.copyOf(locksByChannel.getOrDefault(LockRef.channelOf(fields), Set.of()))
+                : LockRef.allOf(fields).stream().flatMap(lock -> find(lock).stream()).toList();
+    }
+
+    void refuse(List<AcquireCall> calls, LocksException failure) {
+        turnOrder.inOneStep(() -> calls.stream().filter(call -> !call.isDone()).forEach(call -> call.abort(failure)));
     }
 
     /**
@@ -156,8 +165,9 @@ final class SessionLocks {
 
     LockTurns turnsOf(LockRef lock) {
         return locks.computeIfAbsent(lock, key -> {
-            lockCountsByChannel.merge(key.ofChannel(), 1, Integer::sum);
-            return new LockTurns(key, this);
+            LockTurns turns = new LockTurns(key, this);
+            locksByChannel.computeIfAbsent(key.ofChannel(), any -> new LinkedHashSet<>()).add(turns);
+            return turns;
         });
     }
 
@@ -172,8 +182,7 @@ final class SessionLocks {
     /** Forgets a lock that no call holds or waits for any more. */
     private void onUnused(LockTurns lock) {
         if (locks.remove(lock.lock(), lock)) {
-            lockCountsByChannel.computeIfPresent(
-                    lock.lock().ofChannel(), (key, count) -> count == 1 ? null : count - 1);
+            locksByChannel.computeIfPresent(lock.lock().ofChannel(), (key, all) -> all.remove(lock) && all.isEmpty() ? null : all);
             unusedListener.accept(lock.lock());
         }
     }
@@ -184,7 +193,7 @@ final class SessionLocks {
 
     /** Whether this client has a lock of the channel, or waits for one. */
     boolean usesChannel(LockRef channel) {
-        return lockCountsByChannel.containsKey(channel);
+        return locksByChannel.containsKey(channel);
     }
 
     /** The locks of the channel that the service has granted to this client. */

@@ -61,6 +61,10 @@ final class TurnOrder {
         this.onUnused = onUnused;
     }
 
+    long lastArrival() {
+        return arrivals;
+    }
+
     void add(AcquireCall call) {
         call.place().arrival = ++arrivals;
         call.turns().forEach(lock -> lock.enqueue(call));

@@ -19,11 +19,20 @@ final class Validity {
      *
      * @param cause {@code RELEASED}, or one of the causes that {@link Grant#onLost} reports
      * @param revocation null unless the lock was revoked
+     * @param failure see {@link Grant#removal}
      */
-    record Loss(String cause, @Nullable Revocation revocation) {
+    record Loss(String cause, @Nullable Revocation revocation, @Nullable LocksException failure) {
         static final Loss RELEASED = new Loss("RELEASED", null);
         static final Loss UNCERTAIN = new Loss("UNCERTAIN", null);
         static final Loss SESSION_LOST = new Loss("SESSION_LOST", null);
+
+        Loss(String cause, @Nullable Revocation revocation) {
+            this(cause, revocation, null);
+        }
+
+        static Loss of(Frame event) {
+            return new Loss(event.text("cause"), Revocation.of(event), LocksException.ofLoss(event));
+        }
     }
 
     /** The client relies on only 98% of each second, in case its clock runs slower than the service's. */

@@ -35,7 +35,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
 
     /**
      * Turns an effect into frames for the session's client, or updates the session's list of grants. Kinds of effect that are not listed
-     * here are ignored, because the in-memory service has only one gateway, no rights and no disk.
+     * here are ignored, because the in-memory service has only one gateway, no disk, and rights that never change.
      */
     private void sendTo(MemorySession session, Effect effect) {
         if (effect instanceof Effect.Replied replied) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.client.Transport;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Operation;
@@ -79,7 +81,11 @@ final class MemoryGateway implements Transport {
 
     @Override
     public void open(URI url, Listener listener) {
-        clock.execute(() -> listener.onOpen(new MemorySocket(clock, this, listener)));
+        open(listener, Rights.ALL);
+    }
+
+    void open(Listener listener, Rights rights) {
+        clock.execute(() -> listener.onOpen(new MemorySocket(clock, this, listener, rights)));
     }
 
     // Actions that a test triggers through MemoryNode
@@ -234,6 +240,10 @@ final class MemoryGateway implements Transport {
     private void onChannelRequest(MemorySocket socket, MemorySession session, RequestFrame frame)
             throws BadFrameException {
         Request request = frame.toRequest();
+        if (!socket.rights.allowsRequest(request) && !releasesOwnGrants(socket.rights, session, request)) {
+            fail(socket, frame.id(), frame.operation(), ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+            return;
+        }
         if (request instanceof Request.WriteMetadata write) {
             String ticket = frame.ticket();
             request = ticket == null ? write : tickets.authorize(write, ticket);
@@ -253,6 +263,18 @@ final class MemoryGateway implements Transport {
         if (!frame.isAfterAcquire() || !session.holdsBack(request, execute)) {
             execute.run();
         }
+    }
+
+    /** An owner can always release what it holds, but needs the right for the storage that a commit writes. */
+    private static boolean releasesOwnGrants(Rights rights, MemorySession session, Request request) {
+        Commit commit = request.commit();
+        boolean mayWrite = commit == null
+                || commit.items().isEmpty()
+                || rights.allows(Operation.SET_METADATA, request.channel().name(), "");
+        return request.releasesGrants()
+                && rights.allowsOnlyAnOwner(request)
+                && mayWrite
+                && request.allLockNames().stream().allMatch(lockName -> session.owns(request.channel(), lockName));
     }
 
     private static void hangUp(MemorySocket socket, CloseCode code) {

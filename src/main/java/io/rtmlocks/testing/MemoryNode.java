@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.wire.ErrorCode;
@@ -26,18 +27,39 @@ import java.util.stream.Stream;
  * <p>A call that waits for time to pass would block the test, so use its {@code Async} variant and then {@link #advance} the clock.
  */
 public final class MemoryNode implements AutoCloseable {
+    private static final String URL = "ws://in-memory/rtm";
+
     private final TestClock clock = new TestClock();
     private final MemoryGateway gateway = new MemoryGateway(clock);
     private final List<LocksClient> clients = new ArrayList<>();
 
     /** Creates a client for this user and logs it in. Each call creates a new client. */
     public LocksClient connect(String userId) {
-        return connect(LocksClient.builder("ws://in-memory/rtm", userId));
+        return connect(LocksClient.builder(URL, userId));
     }
 
     /** Creates a client with your own options and logs it in. The builder's URLs and tokens are ignored. */
     public LocksClient connect(ClientBuilder options) {
-        LocksClient client = options.connect(clock.loopOfClient(), gateway);
+        return connect(options, Rights.ALL);
+    }
+
+    /**
+     * Creates a client that has only the rights of a login token, which the service checks as a real node does.
+     *
+     * @param allow the rules of the token's claim {@code allow}, such as {@code room=subscribe,acquire}
+     * @throws IllegalArgumentException if a rule is not valid
+     */
+    public LocksClient connect(String userId, List<String> allow) {
+        return connect(LocksClient.builder(URL, userId), allow);
+    }
+
+    /** Like {@link #connect(String, List)}, with your own options. */
+    public LocksClient connect(ClientBuilder options, List<String> allow) {
+        return connect(options, Rights.of(allow));
+    }
+
+    private LocksClient connect(ClientBuilder options, Rights rights) {
+        LocksClient client = options.connect(clock.loopOfClient(), (url, listener) -> gateway.open(listener, rights));
         synchronized (clients) {
             clients.add(client);
         }

@@ -73,6 +73,10 @@ final class MemorySession {
         return resumeToken;
     }
 
+    boolean owns(ChannelKey channel, String lockName) {
+        return grants.stream().anyMatch(grant -> grant.channel().equals(channel) && grant.lockName().equals(lockName));
+    }
+
     void deliver(String frame) {
         if (socket != null) {
             socket.deliver(frame);

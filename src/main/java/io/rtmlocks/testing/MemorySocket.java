@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.client.Transport;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.wire.FrameWriter;
@@ -12,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * methods that the client calls.
  */
 final class MemorySocket implements Transport.Socket {
+
+    /** What the client's login token would allow. */
+    final Rights rights;
 
     private final TestClock clock;
     private final MemoryGateway gateway;
@@ -26,7 +30,8 @@ final class MemorySocket implements Transport.Socket {
     private Runnable cancelHeartbeat = () -> {};
     private Runnable cancelIdleTimeout = () -> {};
 
-    MemorySocket(TestClock clock, MemoryGateway gateway, Transport.Listener client) {
+    MemorySocket(TestClock clock, MemoryGateway gateway, Transport.Listener client, Rights rights) {
+        this.rights = rights;
         this.clock = clock;
         this.gateway = gateway;
         this.client = client;

@@ -152,6 +152,11 @@ class ExecSimulationTest {
             boolean removes = random.nextBoolean();
             causes.add(removes ? "REMOVED" : "REVOKED");
             takenAwayMillis = Math.min(takenAwayMillis, nowMillis);
+            if (removes && random.nextBoolean()) {
+                causes.add("CHANNEL_REMOVED");
+                rival.removeChannelAsync("c");
+                return;
+            }
             rival.request(removes ? "removeLock" : "revokeLock", Map.of("channel", "c", "lockName", "l"));
         }
 

@@ -88,6 +88,7 @@ final class ClientSimulation {
         programs.forEach(program -> program.checkHasHeard(probeMillis));
         programs.forEach(SimulatedProgram::finish);
         while (!openCalls.isEmpty() && clock.nowMillis() < FINISH_MILLIS_MAX) {
+            oracle.endModeration();
             step(1_000);
         }
         assertThat(openCalls).as("calls that never end").isEmpty();

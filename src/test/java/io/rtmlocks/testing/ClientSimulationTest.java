@@ -53,6 +53,7 @@ class ClientSimulationTest {
                     .containsKeys("promoteWait", "demoteWait", "ticket", "setLock", "revokeLock", "removeLock")
                     .containsKeys("MAX_HOLD", "REVOKED", "REMOVED", "UNCERTAIN", "SESSION_LOST", "CLOSED", "excused")
                     .containsKeys("token", "call from a callback", "throw from a callback", "crowd at close")
+                    .containsKeys("admitWaiter", "moveWaiter", "dropWaiter", "removeChannel", "CHANNEL_REMOVED")
                     .containsKeys("warning", "blocking callback", "subscription ended");
         }
     }

@@ -62,6 +62,10 @@ final class GrantOracle {
                 holdLimits.remove(name);
                 tokensOf(name).forEach(token -> end(token, frame));
             }
+            case "SNAPSHOT" -> {
+                holdLimits.clear();
+                List.copyOf(present.keySet()).forEach(token -> end(token, frame.copy().put("cause", "REMOVED")));
+            }
             case "SET" -> {
                 long limit = frame.getLong("maxHoldSeconds", Long.MAX_VALUE);
                 if (limit < holdLimits.getOrDefault(name, Long.MAX_VALUE)) {
@@ -167,6 +171,12 @@ final class GrantOracle {
         boolean isDue = !present.containsKey(lost.token())
                 || nearEndMillis.getOrDefault(lost.token(), Long.MIN_VALUE) >= clock.nowMillis() - EARLY_MILLIS_MAX;
         assertThat(isDue).as("%s is lost in time, by %s", lost, cause).isTrue();
+    }
+
+    /** Removes the moderated locks, whose waiters would wait for a host for ever. */
+    void endModeration() {
+        query().stream().filter(lock -> lock.getBoolean("moderated", false)).forEach(lock ->
+                watcher.send("removeLock", "'channel': '" + CHANNEL + "', 'lockName': '" + lock.getString("lockName") + "'"));
     }
 
     /** Makes the service send an event to all subscribers. */

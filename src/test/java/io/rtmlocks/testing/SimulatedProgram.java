@@ -177,7 +177,7 @@ final class SimulatedProgram {
 
     void act() {
         String lock = pick(LOCKS);
-        switch (random.nextInt(32)) {
+        switch (random.nextInt(35)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> acquire(lock);
             case 8, 9, 10 -> withAny(grants, this::release);
             case 11, 12 -> withAny(grants, this::renew);
@@ -193,6 +193,7 @@ final class SimulatedProgram {
                         .thenAccept(this::onSubscribed);
             case 24, 25 -> withAny(subscriptions, this::unsubscribe);
             case 26, 27, 28 -> callWithLooseValues(lock);
+            case 29, 30, 31 -> runQueue(lock);
             default -> actRarely(lock);
         }
     }
@@ -256,7 +257,26 @@ final class SimulatedProgram {
                                         "maxHoldSeconds",
                                         oneIn(3) ? 0 : seconds().toSeconds())));
             case 4 -> close(lock);
+            case 6 -> moderate(lock);
+            case 7 -> track("removeChannel", client.removeChannelAsync(CHANNEL));
             default -> {}
+        }
+    }
+
+    /** Only a lock that does not exist can become moderated. */
+    private void moderate(String lock) {
+        request("removeLock", Map.of("channel", CHANNEL, "lockName", lock));
+        int seats = random.nextInt(1, GrantOracle.SHARED_MAX + 1);
+        request("setLock", Map.of("channel", CHANNEL, "lockName", lock, "moderated", true, "maxHolders", seats));
+    }
+
+    private void runQueue(String lock) {
+        switch (random.nextInt(10)) {
+            case 0 -> track("dropWaiter", client.dropWaiterAsync(CHANNEL, lock, pick(USERS), "later"));
+            case 1 -> track("dropAllWaiters", client.dropAllWaitersAsync(CHANNEL, lock, null));
+            case 2, 3 -> track("moveWaiter", client.moveWaiterAsync(CHANNEL, lock, pick(USERS), random.nextInt(1, 4)));
+            case 4 -> request("getLock", Map.of("channel", CHANNEL, "only", lock, "whole", true));
+            default -> track("admitWaiter", client.admitWaiterAsync(CHANNEL, lock, pick(USERS)));
         }
     }
 

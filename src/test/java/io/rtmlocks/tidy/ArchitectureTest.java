@@ -6,6 +6,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -58,7 +59,7 @@ class ArchitectureTest {
             wire.binary:       lock lock.journal lock.model lock.version
             client.spring:     client client.concurrent
             telemetry:         lock.model wire
-            testing:           client lock lock.model lock.version wire
+            testing:           auth client lock lock.model lock.version wire
             gateway.web:       support.text telemetry
             shard.log:         lock lock.model lock.version shard.storage support.time telemetry wire.binary
             node.ops:          telemetry wire
@@ -316,9 +317,11 @@ class ArchitectureTest {
 
     @Test
     void testingPackage_needsOnlyWhatIsInItsJar() {
+        var rules = nameMatching(ROOT_PACKAGE + "\\.auth\\.(Right.*|LocksMax)");
         classes()
                 .that()
                 .resideInAnyPackage(withSubpackages("lock"), withSubpackages("testing"), withSubpackages("wire"))
+                .or(rules)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "java..",
@@ -327,7 +330,7 @@ class ArchitectureTest {
                         withSubpackages("client"),
                         withSubpackages("lock"),
                         withSubpackages("testing"),
-                        withSubpackages("wire")))
+                        withSubpackages("wire")).or(rules))
                 .because(
                         "tests of programs use it without the service and its libraries; tasks.xml lists what is in the jar")
                 .check(MAIN);

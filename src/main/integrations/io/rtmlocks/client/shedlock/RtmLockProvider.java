@@ -266,7 +266,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private CompletableFuture<Void> releaseKept(Grant lost) {
         return tokenOf(lost.lockName())
                 .thenCompose(token -> token == lost.token()
-                        ? client.tryAcquireAsync(channel, lost.lockName(), AcquireOptions.CREATE)
+                        ? client.tryAcquireAsync(channel, lost.lockName(), AcquireOptions.EXISTING)
                                 .thenCompose(Grant::releaseAsync)
                         : CompletableFuture.<Void>completedFuture(null))
                 .exceptionally(failure -> null);

@@ -61,6 +61,9 @@ public final class LeaderElection implements AutoCloseable {
     private volatile boolean isClosed;
     private @Nullable Grant leadership;
 
+    /** Confined to the election's thread. */
+    private AcquireOptions options = AcquireOptions.CREATE;
+
     private LeaderElection(LocksClient client, String channel, String name, Leader leader) {
         this.client = Objects.requireNonNull(client, "client");
         this.channel = Objects.requireNonNull(channel, "channel");
@@ -84,8 +87,10 @@ public final class LeaderElection implements AutoCloseable {
 
     /**
      * Returns a future that completes when this process is no longer a candidate. It completes normally after you have closed the election
-     * or its client. It fails with a {@link LocksException} if trying again cannot help: the client has failed for good, or the name of the
-     * channel or the lock is not valid. After any other refusal, and whatever the leader's work throws, the process remains a candidate.
+     * or its client. It fails with a {@link LocksException} if trying again cannot help: the client has failed for good, the name of the
+     * channel or the lock is not valid, or the process was {@linkplain LocksException#isDismissal dismissed}, as by the removal of the
+     * channel. After any other refusal, and whatever the leader's work throws, the process remains a candidate. If the lock is removed, the
+     * election creates it again, with the {@code maxHolders} that it had.
      */
     public CompletableFuture<Void> ended() {
         return ended.copy();
@@ -94,14 +99,22 @@ public final class LeaderElection implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
+                Grant acquired = null;
                 try {
-                    lead(acquire());
+                    acquired = acquire();
+                    lead(acquired);
                 } catch (InterruptedException e) {
                     // The leadership was lost, or the election is closed.
                 }
+                if (acquired != null && !isClosed) {
+                    acquired.removal().ifPresent(this::beforeAskingAgain);
+                }
             }
         } catch (RuntimeException | Error e) {
-            if (!(e instanceof LocksException refusal && refusal.detail().equals("CLOSED"))) {
+            if (e instanceof LocksException refusal && refusal.isDismissal()) {
+                LOG.log(System.Logger.Level.INFO, "the election {0} has ended: {1}", this, e.getMessage());
+                ended.completeExceptionally(e);
+            } else if (!(e instanceof LocksException refusal && refusal.detail().equals("CLOSED"))) {
                 LOG.log(System.Logger.Level.ERROR, "this process no longer takes part in the election " + this, e);
                 ended.completeExceptionally(e);
             }
@@ -114,11 +127,12 @@ public final class LeaderElection implements AutoCloseable {
         int reportedCode = 0;
         while (true) {
             try {
-                return client.acquire(channel, name, AcquireOptions.CREATE.usedBy(thread));
+                return client.acquire(channel, name, options.usedBy(thread));
             } catch (LocksException e) {
                 if (e.operation().equals("login") || INVALID_ARGUMENTS.contains(e.code())) {
                     throw e;
                 }
+                beforeAskingAgain(e);
                 if (!e.isRetryable() && e.code() != reportedCode) {
                     reportedCode = e.code();
                     LOG.log(System.Logger.Level.WARNING, "trying again to join {0}: {1}", this, e.getMessage());
@@ -126,6 +140,13 @@ public final class LeaderElection implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);
             }
         }
+    }
+
+    private void beforeAskingAgain(LocksException failure) {
+        if (failure.isDismissal()) {
+            throw failure;
+        }
+        failure.removedMaxHolders().ifPresent(limit -> options = options.maxHolders(limit));
     }
 
     private void lead(Grant acquired) throws InterruptedException {

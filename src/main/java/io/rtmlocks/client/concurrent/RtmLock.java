@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *       acquire the lock since the loss, only the outermost {@code unlock} throws.
  * </ul>
  *
+ * <p>After a {@linkplain LocksException#isDismissal dismissal}, such as the removal of the channel, all threads that were waiting get the
+ * exception. Only a later call asks for the lock again.
+ *
  * <p>All methods that acquire the lock throw a {@link LocksException} if the service refuses the request. {@code tryLock} also throws it if
  * the service does not answer, so false means that somebody else holds the lock, apart from the loss described above. If another thread
  * closes the client, the lock counts as lost, but nobody else gets it before {@code unlock}. This class is thread-safe.
@@ -55,6 +58,9 @@ public class RtmLock implements Lock {
 
     /** The current grant, or null. Only the thread that holds {@link #local} may access this field. */
     private @Nullable Grant grant;
+
+    /** The latest dismissal. A thread that finds a different one after it has waited for {@link #local} was dismissed too. */
+    private volatile @Nullable LocksException dismissal;
 
     /** Uses the named lock, which is created in the service if it does not exist. */
     public RtmLock(LocksClient client, String channel, String name) {
@@ -106,9 +112,10 @@ public class RtmLock implements Lock {
 
     private void lock(AcquireOptions wanted) {
         dropIfLost();
+        LocksException known = dismissal;
         do {
             local.lock();
-        } while (!acquire(() -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted)))));
+        } while (!acquire(known, () -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted)))));
     }
 
     private static AcquireOptions forThisThread(AcquireOptions wanted) {
@@ -118,15 +125,16 @@ public class RtmLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         dropIfLost();
+        LocksException known = dismissal;
         do {
             local.lockInterruptibly();
-        } while (!acquire(() -> Optional.of(client.acquire(channel, name, forThisThread(options)))));
+        } while (!acquire(known, () -> Optional.of(client.acquire(channel, name, forThisThread(options)))));
     }
 
     @Override
     public boolean tryLock() {
         AcquireOptions now = forThisThread(options).timeout(Duration.ZERO);
-        return !dropIfLost() && local.tryLock() && acquire(() -> client.tryAcquireUninterruptibly(channel, name, now));
+        return !dropIfLost() && local.tryLock() && acquire(dismissal, () -> client.tryAcquireUninterruptibly(channel, name, now));
     }
 
     @Override
@@ -149,9 +157,10 @@ public class RtmLock implements Lock {
 
     private boolean tryLock(long nanos, AcquireOptions wanted) throws InterruptedException {
         long end = System.nanoTime() + Math.max(0, nanos);
+        LocksException known = dismissal;
         return !dropIfLost()
                 && local.tryLock(nanos, TimeUnit.NANOSECONDS)
-                && acquire(() -> {
+                && acquire(known, () -> {
                     Duration left = Duration.ofNanos(Math.max(0, end - System.nanoTime()));
                     return client.tryAcquire(
                             channel, name, forThisThread(wanted).timeout(left));
@@ -197,13 +206,22 @@ public class RtmLock implements Lock {
 
     /**
      * Gets a grant from the service, unless the thread already has one. The caller has locked {@link #local}, which is unlocked on failure.
+     *
+     * @param known the latest dismissal from before the thread began to wait
      */
-    private <E extends Exception> boolean acquire(Attempt<E> attempt) throws E {
+    private <E extends Exception> boolean acquire(@Nullable LocksException known, Attempt<E> attempt) throws E {
         try {
             if (grant == null) {
-                grant = attempt.run().filter(RtmLock::keepIfValid).orElse(null);
+                LocksException latest = dismissal;
+                if (latest != null && !latest.equals(known)) {
+                    throw latest;
+                }
+                grant = attempt.run().filter(this::keepIfValid).orElse(null);
             }
             return grant != null;
+        } catch (LocksException e) {
+            noteDismissal(e);
+            throw e;
         } finally {
             if (grant == null) {
                 local.unlock();
@@ -211,10 +229,17 @@ public class RtmLock implements Lock {
         }
     }
 
+    private void noteDismissal(LocksException failure) {
+        if (failure.isDismissal()) {
+            dismissal = failure;
+        }
+    }
+
     /** Returns whether a new grant is still valid, and releases it if not. A grant may have been lost by the time it arrives. */
-    private static boolean keepIfValid(Grant acquired) {
+    private boolean keepIfValid(Grant acquired) {
         boolean isValid = !acquired.validFor().isZero();
         if (!isValid) {
+            acquired.removal().ifPresent(this::noteDismissal);
             var unused = acquired.releaseAsync();
         }
         return isValid;
@@ -228,6 +253,7 @@ public class RtmLock implements Lock {
         }
         lostHolds.set(Objects.requireNonNullElse(lostHolds.get(), 0) + local.getHoldCount());
         grant = null;
+        lost.removal().ifPresent(this::noteDismissal);
         // Release the lost grant anyway, because the service may still count this client as the owner.
         var unused = lost.releaseAsync();
         while (local.isHeldByCurrentThread()) {
