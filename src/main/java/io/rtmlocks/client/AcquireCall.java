@@ -118,7 +118,7 @@ final class AcquireCall {
         });
         var unused = submitted.whenComplete((granted, failure) -> {
             if (granted == null && !(failure instanceof LocksException)) {
-                scheduler.loop().execute(this::cancel);
+                scheduler.execute(this::cancel);
             }
         });
         return submitted;

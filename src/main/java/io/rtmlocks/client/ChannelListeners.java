@@ -43,7 +43,7 @@ final class ChannelListeners {
     CompletableFuture<Subscription> subscribe(LockRef channel, Set<EventKind> kinds, Consumer<Frame> events) {
         Scheduler scheduler = locks.scheduler();
         Listener listener = new Listener(kinds, event -> scheduler.callListener(() -> events.accept(event.copy())));
-        Subscription subscription = () -> scheduler.loop().execute(() -> remove(channel, listener));
+        Subscription subscription = () -> scheduler.execute(() -> remove(channel, listener));
         return scheduler.submit(() -> add(channel, listener).thenApply(reply -> subscription));
     }
 

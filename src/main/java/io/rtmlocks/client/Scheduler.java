@@ -2,6 +2,8 @@
 package io.rtmlocks.client;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -21,11 +23,15 @@ final class Scheduler {
     /** The longest timer delay. With a longer one, a scheduled executor of Java 17 or 21 can fail to run due tasks (JDK-8338765). */
     static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
 
+    /** How many of the application's calls can be ahead of a frame in the event loop. */
+    private static final int CALLS_IN_LOOP_MAX = 256;
+
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
 
     private final EventLoop loop;
     private final RandomGenerator random;
     private final Executor listeners = new ListenerQueue();
+    private final CallQueue calls = new CallQueue();
 
     Scheduler(EventLoop loop, RandomGenerator random) {
         this.loop = loop;
@@ -52,13 +58,18 @@ final class Scheduler {
      */
     <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        loop.execute(() -> {
+        execute(() -> {
             // Whatever the call throws fails the result, so that the caller does not wait for ever.
             var unused = CompletableFuture.completedFuture(call)
                     .thenCompose(Supplier::get)
                     .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
         });
         return result;
+    }
+
+    /** Runs one of the application's calls that has no result on the event loop, after its earlier calls. */
+    void execute(Runnable call) {
+        calls.add(call);
     }
 
     /** Runs the call on the current thread. If it rejects an argument, returns a failed future, as for a refusal by the service. */
@@ -111,6 +122,43 @@ final class Scheduler {
             LOG.log(System.Logger.Level.ERROR, "a listener failed", failure);
             return null;
         });
+    }
+
+    /** Feeds calls to the event loop a few at a time. Heartbeats that waited behind a whole batch would let the held locks expire. */
+    private final class CallQueue {
+        private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+        /** How many of the waiting calls have a task in the event loop. */
+        private int inLoop;
+
+        void add(Runnable call) {
+            synchronized (this) {
+                waiting.add(call);
+            }
+            feed();
+        }
+
+        /** Holds no lock while it calls the event loop, because one for tests may run the task on this thread. */
+        private void feed() {
+            if (reserveTask()) {
+                loop.execute(() -> {
+                    Runnable call = take();
+                    feed();
+                    call.run();
+                });
+            }
+        }
+
+        private synchronized boolean reserveTask() {
+            boolean isDue = inLoop < Math.min(CALLS_IN_LOOP_MAX, waiting.size());
+            inLoop += isDue ? 1 : 0;
+            return isDue;
+        }
+
+        private synchronized Runnable take() {
+            inLoop--;
+            return waiting.remove();
+        }
     }
 
     private final class ListenerQueue implements Executor {

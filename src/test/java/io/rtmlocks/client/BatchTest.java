@@ -94,6 +94,21 @@ class BatchTest {
         assertThat(free).isCompleted();
     }
 
+    @Test
+    void frameFromTheService_doesNotWaitUntilTheWholeBatchHasStarted() {
+        List<CompletableFuture<?>> calls = IntStream.range(0, 10_000)
+                .<CompletableFuture<?>>mapToObj(i -> client.promoteWaitAsync("orders", "order", Duration.ZERO, ""))
+                .toList();
+        CompletableFuture<Long> doneBeforeFrame = new CompletableFuture<>();
+
+        node.loop.execute(() -> node.loop.execute(
+                () -> doneBeforeFrame.complete(calls.stream().filter(CompletableFuture::isDone).count())));
+        node.loop.run();
+
+        assertThat(doneBeforeFrame.join()).isLessThan(1_000);
+        assertThat(calls).allMatch(CompletableFuture::isDone);
+    }
+
     private CompletableFuture<?> withLock(String name) {
         return client.withLockAsync("orders", name, AcquireOptions.CREATE, CompletableFuture::completedFuture);
     }
