@@ -22,7 +22,6 @@ public final class LocksException extends RuntimeException {
     static final int FAILED = -14001;
     static final int RATE_LIMITED = -10021;
     static final int MALFORMED = -10014;
-    static final int USER_ID_NOT_LEGAL = -10006;
     static final int CHANNEL_NOT_LEGAL = -10008;
     static final int CHANNEL_TYPE_NOT_LEGAL = -10019;
     static final int LOCK_NAME_NOT_LEGAL = -14005;

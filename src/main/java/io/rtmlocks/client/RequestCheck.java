@@ -41,7 +41,7 @@ final class RequestCheck {
             name("lockName", LocksException.LOCK_NAME_NOT_LEGAL),
             name("only", LocksException.LOCK_NAME_NOT_LEGAL),
             name("to", LocksException.MALFORMED),
-            name("userId", LocksException.USER_ID_NOT_LEGAL),
+            name("userId", LocksException.MALFORMED),
             rule(
                     "lockNames",
                     "a list of 1 to " + LOCK_NAMES_MAX + " names",
