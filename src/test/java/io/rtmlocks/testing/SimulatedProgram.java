@@ -177,7 +177,7 @@ final class SimulatedProgram {
 
     void act() {
         String lock = pick(LOCKS);
-        switch (random.nextInt(35)) {
+        switch (random.nextInt(37)) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> acquire(lock);
             case 8, 9, 10 -> withAny(grants, this::release);
             case 11, 12 -> withAny(grants, this::renew);
@@ -193,7 +193,7 @@ final class SimulatedProgram {
                         .thenAccept(this::onSubscribed);
             case 24, 25 -> withAny(subscriptions, this::unsubscribe);
             case 26, 27, 28 -> callWithLooseValues(lock);
-            case 29, 30, 31 -> runQueue(lock);
+            case 29, 30, 31, 32, 33 -> runQueue(lock);
             default -> actRarely(lock);
         }
     }
@@ -270,11 +270,16 @@ final class SimulatedProgram {
         request("setLock", Map.of("channel", CHANNEL, "lockName", lock, "moderated", true, "maxHolders", seats));
     }
 
-    private void runQueue(String lock) {
-        switch (random.nextInt(10)) {
+    /** Prefers one lock, which is therefore often moderated. */
+    private void runQueue(String any) {
+        String lock = oneIn(4) ? any : LOCKS.get(0);
+        switch (random.nextInt(16)) {
+            case 5 -> moderate(lock);
+            case 6, 7, 8 -> await("acquire", client.acquireAsync(CHANNEL, lock, AcquireOptions.EXISTING.shared()))
+                    .thenAccept(grant -> onGrant(grant, true));
             case 0 -> track("dropWaiter", client.dropWaiterAsync(CHANNEL, lock, pick(USERS), "later"));
             case 1 -> track("dropAllWaiters", client.dropAllWaitersAsync(CHANNEL, lock, null));
-            case 2, 3 -> track("moveWaiter", client.moveWaiterAsync(CHANNEL, lock, pick(USERS), random.nextInt(1, 4)));
+            case 2, 3, 9 -> track("moveWaiter", client.moveWaiterAsync(CHANNEL, lock, pick(USERS), random.nextInt(1, 4)));
             case 4 -> request("getLock", Map.of("channel", CHANNEL, "only", lock, "whole", true));
             default -> track("admitWaiter", client.admitWaiterAsync(CHANNEL, lock, pick(USERS)));
         }

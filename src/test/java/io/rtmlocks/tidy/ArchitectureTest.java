@@ -69,7 +69,7 @@ class ArchitectureTest {
             auth:              lock.model lock.version support.outbound support.reload support.text support.tls telemetry wire
             shard.webhook:     lock lock.journal lock.model support.outbound support.reload support.text support.time telemetry wire
             bus:               auth lock lock.journal lock.model lock.version memory telemetry wire.binary
-            config:            auth lock.model shard.webhook support.outbound support.reload support.text support.tls telemetry
+            config:            auth lock.model shard.webhook support.outbound support.reload support.text support.tls telemetry wire
             gateway.budget:    auth config lock.model telemetry
             cluster:           bus config lock.version shard.log support.reload support.text support.time support.tls telemetry wire.binary
             shard.raft:        bus lock lock.model lock.version shard.log shard.storage support.time telemetry wire.binary
@@ -317,7 +317,7 @@ class ArchitectureTest {
 
     @Test
     void testingPackage_needsOnlyWhatIsInItsJar() {
-        var rules = nameMatching(ROOT_PACKAGE + "\\.auth\\.(Right.*|LocksMax)");
+        var rules = nameMatching("(\\[L)?" + ROOT_PACKAGE + "\\.auth\\.(Right.*|LocksMax)");
         classes()
                 .that()
                 .resideInAnyPackage(withSubpackages("lock"), withSubpackages("testing"), withSubpackages("wire"))
