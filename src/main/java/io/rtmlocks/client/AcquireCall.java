@@ -175,7 +175,8 @@ final class AcquireCall {
      * because an earlier release does not state it.
      */
     boolean mayLiftLimit(LocksException removal) {
-        return options.createsWithoutLimit() && (options.isShared() || removal.removedMaxHolders().isPresent());
+        return options.createsWithoutLimit()
+                && (options.isShared() || removal.removedMaxHolders().isPresent());
     }
 
     List<LockTurns> turns() {

@@ -47,8 +47,8 @@ import java.util.stream.Stream;
  */
 final class LockOrder {
     /** These must not happen twice, because somebody else may have the lock by then. So they cannot be repeated to repair the order. */
-    private static final Set<String> IRREVERSIBLE = 
- Set.of("removeLock", "revokeLock", "commitLock", "removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
+    private static final Set<String> IRREVERSIBLE = Set.of(
+            "removeLock", "revokeLock", "commitLock", "removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
 
     /** The operations whose success is undone by an earlier request of the same kind that takes effect afterwards. */
     private static final Set<String> OVERWRITING = Set.of("setLock", "askForLock");
@@ -179,7 +179,10 @@ final class LockOrder {
             request.storageChannel().ifPresent(channel -> join(place, channel));
             if (request.removesChannel()) {
                 LockRef channel = request.storageChannel().orElseThrow();
-                queues.keySet().stream().filter(lock -> lock.ofChannel().equals(channel)).toList().forEach(lock -> join(place, lock));
+                queues.keySet().stream()
+                        .filter(lock -> lock.ofChannel().equals(channel))
+                        .toList()
+                        .forEach(lock -> join(place, lock));
                 removals.computeIfAbsent(channel, key -> new ArrayList<>()).add(place);
             }
         }
@@ -188,7 +191,8 @@ final class LockOrder {
     /** Adds the request to a lock's queue, where it also finds the pending removals of the channel. */
     private void join(Place place, LockRef lock) {
         Queue queue = queues.computeIfAbsent(lock, key -> new Queue());
-        for (Place each : Stream.concat(removals.getOrDefault(lock.ofChannel(), List.of()).stream(), Stream.of(place)).toList()) {
+        for (Place each : Stream.concat(removals.getOrDefault(lock.ofChannel(), List.of()).stream(), Stream.of(place))
+                .toList()) {
             if (each.locks.add(lock)) {
                 queue.all.add(each);
                 queue.setHeldBack(each);
@@ -204,8 +208,9 @@ final class LockOrder {
         place.isPostponed = false;
         place.setHeldBack(false);
         resumeAfter(place);
-        request.storageChannel().ifPresent(channel ->
-                removals.computeIfPresent(channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
+        request.storageChannel()
+                .ifPresent(channel -> removals.computeIfPresent(
+                        channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
         for (LockRef lock : place.locks) {
             queues.computeIfPresent(
                     lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);

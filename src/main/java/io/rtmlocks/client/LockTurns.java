@@ -372,7 +372,8 @@ final class LockTurns {
      * {@linkplain LocksException#isDismissal dismissal}, or by creating a removed lock without its limit.
      */
     void refuseWaiting(LocksException failure) {
-        boolean isRemoval = failure.code() == LocksException.NO_SUCH_LOCK && failure.detail().equals("REMOVED");
+        boolean isRemoval = failure.code() == LocksException.NO_SUCH_LOCK
+                && failure.detail().equals("REMOVED");
         if (failure.isDismissal() || isRemoval) {
             long lastArrival = ownEndArrivals.stream().findFirst().orElse(Long.MAX_VALUE);
             locks.refuse(

@@ -299,7 +299,8 @@ public final class LocksClient implements AutoCloseable {
 
     /** Like {@link #admitWaiter}, but does not block. */
     public CompletableFuture<Long> admitWaiterAsync(String channel, String lockName, String userId) {
-        return request("admitWaiter", waiterFields(channel, lockName, userId)).thenApply(reply -> reply.number("fencingToken"));
+        return request("admitWaiter", waiterFields(channel, lockName, userId))
+                .thenApply(reply -> reply.number("fencingToken"));
     }
 
     /**
@@ -331,7 +332,8 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /** Like {@link #dropWaiter}, but does not block. */
-    public CompletableFuture<Integer> dropWaiterAsync(String channel, String lockName, String userId, @Nullable String reason) {
+    public CompletableFuture<Integer> dropWaiterAsync(
+            String channel, String lockName, String userId, @Nullable String reason) {
         return drop(waiterFields(channel, lockName, userId), reason);
     }
 
@@ -372,7 +374,8 @@ public final class LocksClient implements AutoCloseable {
     /** Like {@link #removeChannel}, but does not block. */
     public CompletableFuture<RemovedChannel> removeChannelAsync(String channel) {
         return request("removeChannel", channel(channel).channelFields())
-                .thenApply(reply -> new RemovedChannel((int) reply.number("removedLocks"), (int) reply.number("removedKeys")));
+                .thenApply(reply ->
+                        new RemovedChannel((int) reply.number("removedLocks"), (int) reply.number("removedKeys")));
     }
 
     /** Subscribes to the lock events of a channel. The listener receives a snapshot of all locks first, and then each change. */

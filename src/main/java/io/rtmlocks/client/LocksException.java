@@ -72,9 +72,11 @@ public final class LocksException extends RuntimeException {
         LocksException failure = switch (event.text("cause")) {
             case "REMOVED" -> removed();
             case "CHANNEL_REMOVED" -> channelRemoved();
-            case "REVOKED" -> event.flag("moderated")
-                    ? new LocksException("acquireLock", NOT_ACQUIRED, "the moderated lock was revoked", "REVOKED", false)
-                    : null;
+            case "REVOKED" ->
+                event.flag("moderated")
+                        ? new LocksException(
+                                "acquireLock", NOT_ACQUIRED, "the moderated lock was revoked", "REVOKED", false)
+                        : null;
             default -> null;
         };
         return failure == null ? null : failure.withLock(event);

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 record NodeAbilities(long frameBytesMax, boolean guardsRemovals) {
 
-    private static final Set<String> NEWER_OPERATIONS = Set.of("removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
-    private static final Map<String, String> NEWER_FIELDS =
-            Map.of("removeLock", "fencingToken", "revokeLock", "fencingToken", "setLock", "moderated", "getLock", "whole");
+    private static final Set<String> NEWER_OPERATIONS =
+            Set.of("removeChannel", "admitWaiter", "moveWaiter", "dropWaiter");
+    private static final Map<String, String> NEWER_FIELDS = Map.of(
+            "removeLock", "fencingToken", "revokeLock", "fencingToken", "setLock", "moderated", "getLock", "whole");
 
     static NodeAbilities of(Frame loginReply) {
         return new NodeAbilities(loginReply.number("frameBytesMax"), loginReply.flag("guardsRemovals"));

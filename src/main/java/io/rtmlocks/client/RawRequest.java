@@ -37,7 +37,9 @@ final class RawRequest {
 
     /** The fields of each operation that {@link LocksClient#request} can send. */
     static final Map<String, List<String>> FIELDS = Map.ofEntries(
-            Map.entry("setLock", inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary moderated")),
+            Map.entry(
+                    "setLock",
+                    inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary moderated")),
             Map.entry("askForLock", inChannel("lockName message")),
             Map.entry("commitLock", inChannel("lockName lockNames fencingToken storage majorRevision then")),
             Map.entry("revokeLock", inChannel("lockName owner fencingToken reason")),

@@ -99,7 +99,9 @@ final class Requests {
 
         /** The channel whose storage the request reads or writes. */
         Optional<LockRef> storageChannel() {
-            boolean usesStorage = isStorageCall() || removesChannel() || (operation.equals("commitLock") && frame.containsKey("storage"));
+            boolean usesStorage = isStorageCall()
+                    || removesChannel()
+                    || (operation.equals("commitLock") && frame.containsKey("storage"));
             return usesStorage ? Optional.of(LockRef.channelOf(frame)) : Optional.empty();
         }
 

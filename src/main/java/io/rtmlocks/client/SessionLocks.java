@@ -136,7 +136,9 @@ final class SessionLocks {
     private List<LockTurns> locksEndedBy(String operation, Map<String, Object> fields) {
         return operation.equals("removeChannel")
                 ? List.copyOf(locksByChannel.getOrDefault(LockRef.channelOf(fields), Set.of()))
-                : LockRef.allOf(fields).stream().flatMap(lock -> find(lock).stream()).toList();
+                : LockRef.allOf(fields).stream()
+                        .flatMap(lock -> find(lock).stream())
+                        .toList();
     }
 
     void refuse(List<AcquireCall> calls, LocksException failure) {
@@ -166,7 +168,9 @@ final class SessionLocks {
     LockTurns turnsOf(LockRef lock) {
         return locks.computeIfAbsent(lock, key -> {
             LockTurns turns = new LockTurns(key, this);
-            locksByChannel.computeIfAbsent(key.ofChannel(), any -> new LinkedHashSet<>()).add(turns);
+            locksByChannel
+                    .computeIfAbsent(key.ofChannel(), any -> new LinkedHashSet<>())
+                    .add(turns);
             return turns;
         });
     }
@@ -182,7 +186,8 @@ final class SessionLocks {
     /** Forgets a lock that no call holds or waits for any more. */
     private void onUnused(LockTurns lock) {
         if (locks.remove(lock.lock(), lock)) {
-            locksByChannel.computeIfPresent(lock.lock().ofChannel(), (key, all) -> all.remove(lock) && all.isEmpty() ? null : all);
+            locksByChannel.computeIfPresent(
+                    lock.lock().ofChannel(), (key, all) -> all.remove(lock) && all.isEmpty() ? null : all);
             unusedListener.accept(lock.lock());
         }
     }

@@ -21,7 +21,10 @@ final class Validity {
      * @param revocation null unless the lock was revoked
      * @param failure see {@link Grant#removal}
      */
-    record Loss(String cause, @Nullable Revocation revocation, @Nullable LocksException failure) {
+    record Loss(
+            String cause,
+            @Nullable Revocation revocation,
+            @Nullable LocksException failure) {
         static final Loss RELEASED = new Loss("RELEASED", null);
         static final Loss UNCERTAIN = new Loss("UNCERTAIN", null);
         static final Loss SESSION_LOST = new Loss("SESSION_LOST", null);

@@ -74,7 +74,9 @@ final class MemorySession {
     }
 
     boolean owns(ChannelKey channel, String lockName) {
-        return grants.stream().anyMatch(grant -> grant.channel().equals(channel) && grant.lockName().equals(lockName));
+        return grants.stream()
+                .anyMatch(grant ->
+                        grant.channel().equals(channel) && grant.lockName().equals(lockName));
     }
 
     void deliver(String frame) {

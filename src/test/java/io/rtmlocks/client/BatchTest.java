@@ -101,8 +101,8 @@ class BatchTest {
                 .toList();
         CompletableFuture<Long> doneBeforeFrame = new CompletableFuture<>();
 
-        node.loop.execute(() -> node.loop.execute(
-                () -> doneBeforeFrame.complete(calls.stream().filter(CompletableFuture::isDone).count())));
+        node.loop.execute(() -> node.loop.execute(() -> doneBeforeFrame.complete(
+                calls.stream().filter(CompletableFuture::isDone).count())));
         node.loop.run();
 
         assertThat(doneBeforeFrame.join()).isLessThan(1_000);

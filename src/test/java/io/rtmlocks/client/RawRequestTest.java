@@ -84,7 +84,8 @@ class RawRequestTest {
         List<String> known = RawRequest.FIELDS.get(operation);
         for (String field : known) {
             values().forEach(value -> {
-                Map<String, Object> given = new HashMap<>(Map.of("channel", "c", "lockName", "l", "data", ITEMS, "userId", "bob", "position", 1));
+                Map<String, Object> given = new HashMap<>(
+                        Map.of("channel", "c", "lockName", "l", "data", ITEMS, "userId", "bob", "position", 1));
                 given.keySet().retainAll(known);
                 if (field.equals("lockNames") || field.equals("ticket")) {
                     given.remove("lockName");

@@ -64,7 +64,8 @@ final class GrantOracle {
             }
             case "SNAPSHOT" -> {
                 holdLimits.clear();
-                List.copyOf(present.keySet()).forEach(token -> end(token, frame.copy().put("cause", "REMOVED")));
+                List.copyOf(present.keySet())
+                        .forEach(token -> end(token, frame.copy().put("cause", "REMOVED")));
             }
             case "SET" -> {
                 long limit = frame.getLong("maxHoldSeconds", Long.MAX_VALUE);
@@ -175,8 +176,11 @@ final class GrantOracle {
 
     /** Removes the moderated locks, whose waiters would wait for a host for ever. */
     void endModeration() {
-        query().stream().filter(lock -> lock.getBoolean("moderated", false)).forEach(lock ->
-                watcher.send("removeLock", "'channel': '" + CHANNEL + "', 'lockName': '" + lock.getString("lockName") + "'"));
+        query().stream()
+                .filter(lock -> lock.getBoolean("moderated", false))
+                .forEach(lock -> watcher.send(
+                        "removeLock",
+                        "'channel': '" + CHANNEL + "', 'lockName': '" + lock.getString("lockName") + "'"));
     }
 
     /** Makes the service send an event to all subscribers. */

@@ -49,7 +49,9 @@ class RoomTest {
     }
 
     private void setStage(boolean isModerated, int seats) {
-        host.request("setLock", Map.of("channel", ROOM, "lockName", STAGE, "moderated", isModerated, "maxHolders", seats))
+        host.request(
+                        "setLock",
+                        Map.of("channel", ROOM, "lockName", STAGE, "moderated", isModerated, "maxHolders", seats))
                 .join();
     }
 
@@ -68,7 +70,8 @@ class RoomTest {
     }
 
     private List<String> queue() {
-        Frame reply = host.request("getLock", Map.of("channel", ROOM, "only", STAGE, "whole", true)).join();
+        Frame reply = host.request("getLock", Map.of("channel", ROOM, "only", STAGE, "whole", true))
+                .join();
         return reply.objects("locks").stream()
                 .flatMap(lock -> lock.objects("queue").stream())
                 .map(waiter -> waiter.text("userId"))
@@ -91,7 +94,8 @@ class RoomTest {
     private static long waitingElections() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(each -> each.getKey().getName().equals("rtm-locks-election-" + STAGE))
-                .filter(each -> Stream.of(each.getValue()).anyMatch(call -> call.getMethodName().equals("interruptibly")))
+                .filter(each -> Stream.of(each.getValue())
+                        .anyMatch(call -> call.getMethodName().equals("interruptibly")))
                 .count();
     }
 
@@ -109,7 +113,8 @@ class RoomTest {
 
         assertThat(host.moveWaiter(ROOM, STAGE, "u0", 100)).isEqualTo(30);
         assertThat(queue()).hasSize(30).startsWith("u1").endsWith("u0");
-        assertThat(host.admitWaiter(ROOM, STAGE, "u7")).isEqualTo(hands.get(7).join().token());
+        assertThat(host.admitWaiter(ROOM, STAGE, "u7"))
+                .isEqualTo(hands.get(7).join().token());
         assertThat(host.dropWaiter(ROOM, STAGE, "u1", "later")).isEqualTo(1);
         assertThat(failureOf(hands.get(1)).drop()).contains(new Revocation("host", "later"));
         assertThat(failureOf(host.admitWaiterAsync(ROOM, STAGE, "u1")).detail()).isEqualTo("NOT_WAITING");
@@ -136,7 +141,9 @@ class RoomTest {
         Grant grant = ann.acquire(ROOM, STAGE, AcquireOptions.CREATE);
         ann.storage(ROOM).write(Map.of("topic", "fractions", "slide", "3"));
         List<CompletableFuture<Grant>> calls = List.of(
-                raiseHand(ann, AcquireOptions.CREATE), raiseHand(bob, AcquireOptions.CREATE), raiseHand(bob, AcquireOptions.CREATE));
+                raiseHand(ann, AcquireOptions.CREATE),
+                raiseHand(bob, AcquireOptions.CREATE),
+                raiseHand(bob, AcquireOptions.CREATE));
         CompletableFuture<String> cause = new CompletableFuture<>();
         grant.onLost(cause::complete);
         List<Frame> events = new CopyOnWriteArrayList<>();
@@ -150,7 +157,8 @@ class RoomTest {
         assertThat(calls).allMatch(call -> failureOf(call).detail().equals("CHANNEL_REMOVED"));
         node.advance(Duration.ofSeconds(1));
         assertThat(locks()).isEmpty();
-        assertThat(events).map(event -> event.text("event") + " " + event.text("eventType"))
+        assertThat(events)
+                .map(event -> event.text("event") + " " + event.text("eventType"))
                 .containsExactlyInAnyOrder("lock SNAPSHOT", "storage SNAPSHOT");
         assertThat(events).noneMatch(event -> event.fields().toString().matches(".*(stage|topic).*"));
     }
@@ -163,10 +171,12 @@ class RoomTest {
         node.refuseNext("removeChannel", -14009);
 
         host.request("setLock", Map.of("channel", ROOM, "lockName", "before"));
-        host.request("setChannelMetadata", Map.of("channel", ROOM, "data", List.of(Map.of("key", "before", "value", ""))));
+        host.request(
+                "setChannelMetadata", Map.of("channel", ROOM, "data", List.of(Map.of("key", "before", "value", ""))));
         CompletableFuture<RemovedChannel> removal = host.removeChannelAsync(ROOM);
         host.request("setLock", Map.of("channel", ROOM, "lockName", "after"));
-        host.request("setChannelMetadata", Map.of("channel", ROOM, "data", List.of(Map.of("key", "after", "value", ""))));
+        host.request(
+                "setChannelMetadata", Map.of("channel", ROOM, "data", List.of(Map.of("key", "after", "value", ""))));
         CompletableFuture<Grant> later = raiseHand(host, AcquireOptions.CREATE);
         node.advance(Duration.ofSeconds(5));
 
@@ -221,7 +231,8 @@ class RoomTest {
         node.reconnect("ann");
         node.advance(Duration.ofSeconds(6));
 
-        assertThat(List.of(leader, follower)).allMatch(each -> failureOf(each.ended()).detail().equals("CHANNEL_REMOVED"));
+        assertThat(List.of(leader, follower))
+                .allMatch(each -> failureOf(each.ended()).detail().equals("CHANNEL_REMOVED"));
         assertThat(locks()).isEmpty();
     }
 
@@ -239,7 +250,8 @@ class RoomTest {
             host.dropWaiter(ROOM, STAGE, "bob", null);
         }
 
-        assertThat(List.of(leader, follower)).allMatch(each -> failureOf(each.ended()).isDismissal());
+        assertThat(List.of(leader, follower))
+                .allMatch(each -> failureOf(each.ended()).isDismissal());
         assertThat(queue()).isEmpty();
     }
 
@@ -291,7 +303,9 @@ class RoomTest {
                         ann.removeChannelAsync(ROOM),
                         ann.acquireAsync(ROOM, "other", AcquireOptions.CREATE)))
                 .allMatch(call -> failureOf(call).code() == -14010);
-        assertThat(failureOf(ann.request("getChannelMetadata", Map.of("channel", ROOM))).code()).isEqualTo(-12020);
+        assertThat(failureOf(ann.request("getChannelMetadata", Map.of("channel", ROOM)))
+                        .code())
+                .isEqualTo(-12020);
         node.connect("teacher", List.of("room=revoke")).admitWaiter(ROOM, STAGE, "ann");
         hand.join().close();
         assertThat(locks().get(0).text("owner")).isEmpty();

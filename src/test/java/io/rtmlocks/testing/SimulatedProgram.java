@@ -275,11 +275,13 @@ final class SimulatedProgram {
         String lock = oneIn(4) ? any : LOCKS.get(0);
         switch (random.nextInt(16)) {
             case 5 -> moderate(lock);
-            case 6, 7, 8 -> await("acquire", client.acquireAsync(CHANNEL, lock, AcquireOptions.EXISTING.shared()))
-                    .thenAccept(grant -> onGrant(grant, true));
+            case 6, 7, 8 ->
+                await("acquire", client.acquireAsync(CHANNEL, lock, AcquireOptions.EXISTING.shared()))
+                        .thenAccept(grant -> onGrant(grant, true));
             case 0 -> track("dropWaiter", client.dropWaiterAsync(CHANNEL, lock, pick(USERS), "later"));
             case 1 -> track("dropAllWaiters", client.dropAllWaitersAsync(CHANNEL, lock, null));
-            case 2, 3, 9 -> track("moveWaiter", client.moveWaiterAsync(CHANNEL, lock, pick(USERS), random.nextInt(1, 4)));
+            case 2, 3, 9 ->
+                track("moveWaiter", client.moveWaiterAsync(CHANNEL, lock, pick(USERS), random.nextInt(1, 4)));
             case 4 -> request("getLock", Map.of("channel", CHANNEL, "only", lock, "whole", true));
             default -> track("admitWaiter", client.admitWaiterAsync(CHANNEL, lock, pick(USERS)));
         }

@@ -324,13 +324,14 @@ class ArchitectureTest {
                 .or(rules)
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                        "java..",
-                        "com.fasterxml.jackson.core..",
-                        "org.jspecify.annotations",
-                        withSubpackages("client"),
-                        withSubpackages("lock"),
-                        withSubpackages("testing"),
-                        withSubpackages("wire")).or(rules))
+                                "java..",
+                                "com.fasterxml.jackson.core..",
+                                "org.jspecify.annotations",
+                                withSubpackages("client"),
+                                withSubpackages("lock"),
+                                withSubpackages("testing"),
+                                withSubpackages("wire"))
+                        .or(rules))
                 .because(
                         "tests of programs use it without the service and its libraries; tasks.xml lists what is in the jar")
                 .check(MAIN);

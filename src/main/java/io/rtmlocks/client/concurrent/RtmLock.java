@@ -115,7 +115,8 @@ public class RtmLock implements Lock {
         LocksException known = dismissal;
         do {
             local.lock();
-        } while (!acquire(known, () -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted)))));
+        } while (!acquire(
+                known, () -> Optional.of(client.acquireUninterruptibly(channel, name, forThisThread(wanted)))));
     }
 
     private static AcquireOptions forThisThread(AcquireOptions wanted) {
@@ -134,7 +135,9 @@ public class RtmLock implements Lock {
     @Override
     public boolean tryLock() {
         AcquireOptions now = forThisThread(options).timeout(Duration.ZERO);
-        return !dropIfLost() && local.tryLock() && acquire(dismissal, () -> client.tryAcquireUninterruptibly(channel, name, now));
+        return !dropIfLost()
+                && local.tryLock()
+                && acquire(dismissal, () -> client.tryAcquireUninterruptibly(channel, name, now));
     }
 
     @Override
