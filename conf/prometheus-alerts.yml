@@ -327,6 +327,17 @@ groups:
             a larger heap.
           runbook_url: manual/operating/runbook.md#memory-or-files-run-out
 
+      - alert: RtmPermanentStateHigh
+        expr: rtm_state_permanent_bytes / rtm_state_permanent_budget_bytes > 0.7
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Permanent locks and storage have used {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}"
+          description: >-
+            At 100%, new permanent locks and larger storage are refused. Remove channels that are no longer used, or give every node a
+            larger heap.
+          runbook_url: manual/operating/runbook.md#permanent-locks-and-storage-fill-up
+
       - alert: RtmUserNearShare
         expr: rtm_state_largest_user_bytes / rtm_state_user_budget_bytes > 0.8
         for: 5m

@@ -411,13 +411,15 @@ limits:
   # maxHolders is above this number. The cause TOO_MANY_PLACES comes with -14007 for a queue, and with -14001 for a shared lock.
   # The limit keeps one user from filling a lock's queue by opening many sessions.
   placesPerUser: 200
-  # The number of channels with locks or storage in a shard. With the default, stateBytes is used up first.
+  # The number of channels with locks or storage in a shard, not counting those that have only unused temporary locks. With the default,
+  # stateBytes is used up first.
   channelsPerShard: 250000
   # The heap in bytes for the locks, storage and sessions of all shards on this node; 0 for a quarter of the heap. Beyond it, requests that
   # add state are refused (STATE_FULL). In a cluster, the node with the least room counts. If it is too high, a node can run out of memory.
   # These requests add state: setLock for a lock that does not exist, acquireLock for a new grant or wait, askForLock with a longer message,
   # changeWait with a reason, and a write that makes the storage larger. Acquiring your own lock again, reclaiming a kept lock and moving a
   # lock between a user's sessions add state only with a longer note or with a reason.
+  # Permanent locks and storage may take three quarters of it. Unused temporary locks are removed early instead of causing a refusal.
   # A session itself takes memory in each shard that it uses, so even a read can fail with STATE_FULL if it is the session's first request
   # to a shard. That happens if the shard's memory is full and it has many sessions. It also happens if the user's share of the memory is
   # used up and the user has 64 sessions there. An ended session still counts towards these numbers until session.rememberedMs has passed.
@@ -494,5 +496,5 @@ limits:
   # a retried request may fail with "outcome unknown".
   answersPerSession: 4000
   # The minimum time for which a reply is cached. If it is too short, a request that is retried after a long network outage may be executed
-  # twice.
+  # twice. A connected session takes no memory in a shard where it has had no lock, wait or request for this long.
   answerKeptMs: 60000

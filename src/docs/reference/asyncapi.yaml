@@ -804,7 +804,8 @@ components:
               - the token is unknown or outdated, or belongs to another user;
               - the session has logged out, or was offline for longer than `rememberedMs`;
               - a shard has lost its state, and with it one of the session's locks;
-              - the session's node is gone and no shard knows the session, as with a client that has only subscribed;
+              - the session's node is gone and no shard knows the session, as with a client that has only subscribed, or has had
+                no lock, wait or request for `answerKeptMs`;
               - its node has run out of room for closed sessions (operating/capacity.md), and has forgotten it early.
           heartbeatMs: {type: integer, minimum: 1}
           offlineAfterMs: {type: integer, minimum: 1}
@@ -2088,8 +2089,12 @@ components:
 
         A shard caches at most `answersPerSession` replies per session. A storage write counts as one reply, plus one for each key.
 
-        Beyond that, or when it is short of memory, the shard evicts a session's oldest replies early. Suppose that it has evicted a
-        session's replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until
+        A shard forgets a connected session that has had no lock, wait or request there for `answerKeptMs`. While memory is short, it does
+        so as soon as the client has answered a heartbeat after its last reply. The node then refuses every `id` up to the highest that
+        this shard had answered, with -14002 or -12018.
+
+        Beyond `answersPerSession`, or when it is short of memory, the shard evicts a session's oldest replies early. Suppose that it has
+        evicted the replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until
         the evicted replies would have expired, it therefore refuses every `id` up to 40 with -14002 or -12018 (outcome unknown). There are
         three exceptions:
 

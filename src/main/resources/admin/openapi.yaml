@@ -31,8 +31,8 @@ info:
     keeps sending them clients, who can use the remaining shards.
 
     With the status `ready`, the node serves clients and grants locks. The possible conditions are `under_replicated`, while a node is
-    missing, `disk_slow`, while its disk takes 250 ms or more for a sync, and `other_cluster`, while it reaches nodes of another
-    cluster.
+    missing, `disk_slow`, while its disk takes 250 ms or more for a sync, `other_cluster`, while it reaches nodes of another
+    cluster, and `permanent_state_high`, while permanent locks and storage take 70% or more of their part of the memory.
 
     With the status `limited`, clients can connect, keep their locks and release them, but some or all acquires wait or are refused. The
     conditions are `grants_held`, `disk_full` and `state_full`. The node still answers 200, because the other nodes have the same problem,

@@ -261,7 +261,7 @@ export function actionsTable() {
 }
 
 /** The conditions of a ready node that need an operator. */
-const WARNINGS = ["disk_slow", "other_cluster"];
+const WARNINGS = ["disk_slow", "other_cluster", "permanent_state_high"];
 
 /** The problems of the shards, the worst first. */
 function shardProblems(shards, nodes) {

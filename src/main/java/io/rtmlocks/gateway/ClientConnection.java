@@ -248,7 +248,7 @@ final class ClientConnection implements ClientSocket.Listener {
         socket.chargeFloodLimit(cost);
         switch (frame.operation()) {
             case HEARTBEAT -> {
-                session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
+                gateway.heartbeats().onAcknowledged(session, frame.heartbeatNumber());
                 socket.onHeartbeatReply(
                         frame.heartbeatNumber(),
                         frame.isVisible(),

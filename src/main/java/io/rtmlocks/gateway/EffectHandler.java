@@ -88,6 +88,7 @@ record EffectHandler(
     }
 
     private void handle(Effect effect, ClientSession session, int shard) {
+        session.use().onUsed(shard);
         if (effect instanceof Effect.Replied replied) {
             replies.onReplied(session, shard, replied);
         } else if (effect instanceof Effect.GrantChanged change) {
@@ -119,6 +120,8 @@ record EffectHandler(
             if (!session.isConnected()) {
                 sessions.countLeftovers(session);
             }
+        } else if (effect instanceof Effect.SessionForgotten) {
+            session.shards().onForgotten(shard);
         } else if (effect instanceof Effect.SessionLoggedOut loggedOut) {
             reports.onLoggedOut(session, shard, loggedOut);
         } else if (effect instanceof Effect.OfflineApplied applied) {

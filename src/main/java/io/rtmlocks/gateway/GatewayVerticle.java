@@ -278,10 +278,16 @@ public final class GatewayVerticle extends VerticleBase {
                 new Subscriptions(feeds, new SubscriptionLimits(config.limits(), shared.limits.memory(), meters));
         calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, scheduler, timers, meters);
         presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
-        locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
+        long retentionMillis = config.lockTable().replyRetentionMillis();
+        locator = new SessionLocator(bus, sessions, shardSender, presence, timers, retentionMillis);
         signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
         logins = new LoginQueue(context, timers, (int) shared.partOf(settings.resumesMax()));
-        heartbeats = new Heartbeats(shardSender, timers, config.session(), shared.clients::get);
+        UnusedShards unusedShards = new UnusedShards(
+                shardSender,
+                timers,
+                retentionMillis,
+                () -> bus.shared().stateBudget().isShort());
+        heartbeats = new Heartbeats(shardSender, unusedShards, timers, config.session(), shared.clients::get);
         publicUrls = new PublicUrls(bus, config.node().name(), config.http().publicUrl());
         requestForwarder = new RequestForwarder(
                 bus, sessions, new Signatures(settings.resumeSecrets()), timers, () -> server.httpConnections());

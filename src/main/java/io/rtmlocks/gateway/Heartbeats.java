@@ -48,6 +48,7 @@ final class Heartbeats {
     private static final int SPREAD_SECONDS_MAX = 15;
 
     private final ShardSender shardSender;
+    private final UnusedShards unusedShards;
     private final IntSupplier nodeClients;
     private final TimerWheel timers;
     private final int heartbeatMs;
@@ -59,7 +60,13 @@ final class Heartbeats {
     private final Set<ClientSession> unconfirmed = new LinkedHashSet<>();
 
     /** @param nodeClients the number of connections of this node */
-    Heartbeats(ShardSender shardSender, TimerWheel timers, SessionSettings settings, IntSupplier nodeClients) {
+    Heartbeats(
+            ShardSender shardSender,
+            UnusedShards unusedShards,
+            TimerWheel timers,
+            SessionSettings settings,
+            IntSupplier nodeClients) {
+        this.unusedShards = unusedShards;
         this.nodeClients = nodeClients;
         this.shardSender = shardSender;
         this.timers = timers;
@@ -71,6 +78,17 @@ final class Heartbeats {
     void onDue(ClientSession session) {
         if (!session.shards().isAwaiting()) {
             send(session, standingOf(session));
+            unusedShards.onHeartbeatSent(session);
+        }
+    }
+
+    /** The client has answered the heartbeat with this number. */
+    void onAcknowledged(ClientSession session, long number) {
+        boolean isNews = number > session.delivery().acknowledgedHeartbeat()
+                && number <= session.delivery().sentHeartbeat();
+        session.delivery().onHeartbeatAcknowledged(number);
+        if (isNews) {
+            unusedShards.onHeartbeatAcknowledged(session);
         }
     }
 

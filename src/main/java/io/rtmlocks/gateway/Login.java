@@ -323,7 +323,9 @@ final class Login implements PendingLogin {
     /** Comes first: if this login fails, the next one finds the session here, and must still search for its shards. */
     private void recordMove(ClientSession session) {
         long rememberedMs = gateway.config().session().rememberedMs();
-        session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
+        long rememberedUntilMillis = gateway.timers().monotonicMillis() + rememberedMs;
+        session.shards().onMoved(rememberedUntilMillis);
+        session.use().pinUntil(rememberedUntilMillis);
     }
 
     /** @param origin names the gateway from which the session must be fetched; null if the session is already at this gateway */

@@ -198,10 +198,8 @@ final class Presence {
     void onOfflineApplied(ClientSession session, int shard) {
         if (session.isOnline()) {
             onSessionNotOnline(session, shard, session.epoch());
-        } else if (!session.grants().hasAnyIn(shard)
-                && !session.delivery().owesLoss()
-                && session.requests().all().stream()
-                        .noneMatch(each -> shardSender.shardOf(each.request().channel()) == shard)) {
+        } else if (!shardSender.hasGrantOrRequest(session, shard)
+                && !session.delivery().owesLoss()) {
             session.shards().onOfflineWithNothing(shard);
         }
     }

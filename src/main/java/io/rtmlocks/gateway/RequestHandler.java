@@ -56,6 +56,7 @@ record RequestHandler(
         Request request = authorize(connection, session, frame);
         if (request == null
                 || !canBePending(connection, session, frame, request)
+                || isForgotten(connection, session, frame, request)
                 || !isStorable(connection, session, frame, request)) {
             return false;
         }
@@ -150,6 +151,18 @@ record RequestHandler(
         return refusal == null;
     }
 
+    /** Refuses a resent request that its shard would execute again, because it has forgotten the session since. */
+    private boolean isForgotten(
+            ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
+        boolean isForgotten = request.operation().isReplyKept()
+                && session.requests().get(frame.id()) == null
+                && session.use().isForgotten(shardSender.shardOf(request.channel()), frame.id());
+        if (isForgotten) {
+            refuseLikeShard(connection, frame, Reply.Rejected.of(request, Rejection.replyForgotten()));
+        }
+        return isForgotten;
+    }
+
     /** Refuses a write that is invalid whatever the storage contains, with the reply that the shard would give. */
     private boolean isStorable(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
@@ -161,10 +174,15 @@ record RequestHandler(
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
             meters.limits().requestRefused(Limit.METADATA_BYTES, session.userId());
         }
+        refuseLikeShard(connection, frame, refusal);
+        return false;
+    }
+
+    private void refuseLikeShard(ClientConnection connection, RequestFrame frame, Reply refusal) {
+        Rejection rejection = Objects.requireNonNull(refusal.rejection());
         meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
         StampedReply reply = new StampedReply(timers.utcMillis(), refusal);
         connection.socket().send(FrameWriter.reply(frame.id(), reply));
-        return false;
     }
 
     /**

@@ -48,6 +48,7 @@ final class SessionLocator {
     private final ShardSender shardSender;
     private final Presence presence;
     private final TimerWheel timers;
+    private final long replyRetentionMillis;
     /** The sessions whose former gateway has not confirmed the transfer yet, each with the node of that gateway. */
     private final Map<ClientSession, String> awaitingConfirmation = new LinkedHashMap<>();
 
@@ -57,7 +58,13 @@ final class SessionLocator {
     private long nextSearchMillis = Long.MIN_VALUE;
 
     SessionLocator(
-            NodeBus bus, SessionRegistry sessions, ShardSender shardSender, Presence presence, TimerWheel timers) {
+            NodeBus bus,
+            SessionRegistry sessions,
+            ShardSender shardSender,
+            Presence presence,
+            TimerWheel timers,
+            long replyRetentionMillis) {
+        this.replyRetentionMillis = replyRetentionMillis;
         this.bus = bus;
         this.sessions = sessions;
         this.shardSender = shardSender;
@@ -134,14 +141,16 @@ final class SessionLocator {
      * @return the session's shards and epoch, if this gateway has issued the resume token or has had a login with it. Otherwise null,
      *     because the session has since been at another gateway, where it may have used any shard
      */
-    private static SessionTransfer.@Nullable Location locationOf(ClientSession session, SessionTransfer transfer) {
+    private SessionTransfer.@Nullable Location locationOf(ClientSession session, SessionTransfer transfer) {
         boolean isSentToIssuer = transfer.hopsLeft() == HOPS_MAX;
         return session.logins().count() < transfer.loginCount() - (isSentToIssuer ? 1 : 0)
                 ? null
                 : new SessionTransfer.Location(
                         session.epoch(),
                         session.shards().used(),
-                        session.shards().uncertain());
+                        session.shards().uncertain(),
+                        session.use().forgottenUpToIds(),
+                        session.use().pinnedMillis(timers.monotonicMillis()));
     }
 
     void onConfirmed(SessionTransfer.Confirmed confirmed) {
@@ -154,6 +163,10 @@ final class SessionLocator {
         boolean isBeforeSearch = awaitingConfirmation.remove(session) != null;
         if (isBeforeSearch && confirmed.location() != null) {
             session.shards().onMoveConfirmed();
+            // The former gateway sends nothing more, but its last requests may still be on their way.
+            long pinnedMillis =
+                    Math.max(replyRetentionMillis, confirmed.location().pinnedMillis());
+            session.use().pinUntil(timers.monotonicMillis() + pinnedMillis);
         }
         session.lostRights().add(confirmed.gracePeriods(), session.rights(), timers.monotonicMillis());
         PendingLogin login = session.pendingLogin();
@@ -162,6 +175,7 @@ final class SessionLocator {
         }
         SessionTransfer.Location location = confirmed.location();
         if (location != null) {
+            session.use().addForgotten(location.forgottenUpToIds());
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());
             Set<Integer> used = Set.copyOf(location.shards());

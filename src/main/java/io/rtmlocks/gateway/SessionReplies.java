@@ -78,6 +78,7 @@ final class SessionReplies {
      * brought from another gateway.
      */
     void onReplied(ClientSession session, int shard, Effect.Replied effect) {
+        session.use().onAnswered(shard, effect.requestId());
         PendingRequest pending = session.requests().answeredBy(effect);
         if (pending != null && subscriptions.takesReply(session, pending, effect)) {
             return;

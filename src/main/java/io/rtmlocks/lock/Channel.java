@@ -54,9 +54,18 @@ final class Channel {
     private long usedUtcMillis;
     private long usedMillis;
 
+    /** How many of the locks are among the {@link UnusedLocks}. */
+    int unusedLockCount;
+
+    /** Null unless the channel holds only unused locks. */
+    UnusedLocks.@Nullable Entry unusedEntry;
+
+    private int permanentLockCount;
+
     // What recount() last entered in the memory ledger, so that it can subtract those amounts next time: the user who
     // was charged for the channel's own overhead, and the storage items. Locks are charged separately.
     private @Nullable String countedUser;
+    private boolean isCountedAsPermanent;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
     Channel(ChannelKey key, long seq, long lastToken, StoredItems metadata, Channels.Totals totals) {
@@ -98,29 +107,50 @@ final class Channel {
         locks.put(lock.name(), lock);
         totals.locks++;
         totals.ledger.add(lock.creator, StateBytes.of(lock));
+        countPermanent(lock, 1);
     }
 
     void remove(Lock lock) {
         locks.remove(lock.name());
         totals.locks--;
         totals.ledger.add(lock.creator, -StateBytes.of(lock));
+        countPermanent(lock, -1);
         removedToken = Math.max(removedToken, lock.lastToken);
+    }
+
+    /** @param sign 1 for a lock that has been added or made permanent, -1 for one that has been removed */
+    void countPermanent(Lock lock, int sign) {
+        if (!lock.isTemporary()) {
+            permanentLockCount += sign;
+            totals.ledger.markPermanent(lock.creator, sign * StateBytes.of(lock));
+        }
     }
 
     /** Updates the {@link StateLedger} after a change to the storage, or to the user who is charged for the channel itself. */
     void recount() {
-        StateLedger ledger = totals.ledger;
         if (countedItems != metadata.items()) {
-            metadata.items().forEach((name, item) -> ledger.add(item.revision().author(), StateBytes.item(name, item)));
-            countedItems.forEach((name, item) -> ledger.add(item.revision().author(), -StateBytes.item(name, item)));
+            metadata.items().forEach((name, item) -> countItem(name, item, 1));
+            countedItems.forEach((name, item) -> countItem(name, item, -1));
             countedItems = metadata.items();
         }
-        if (countedUser != null) {
-            ledger.add(countedUser, -StateBytes.channel(key));
-        }
+        countOverhead(-1);
         countedUser = isEmpty() ? null : firstUser();
+        isCountedAsPermanent = permanentLockCount > 0 || !countedItems.isEmpty();
+        countOverhead(1);
+        totals.ledger.unused.recount(this);
+    }
+
+    private void countItem(String name, Metadata.Item item, int sign) {
+        long change = sign * StateBytes.item(name, item);
+        totals.ledger.add(item.revision().author(), change);
+        totals.ledger.markPermanent(item.revision().author(), change);
+    }
+
+    private void countOverhead(int sign) {
         if (countedUser != null) {
-            ledger.add(countedUser, StateBytes.channel(key));
+            long change = sign * StateBytes.channel(key);
+            totals.ledger.add(countedUser, change);
+            totals.ledger.markPermanent(countedUser, isCountedAsPermanent ? change : 0);
         }
     }
 

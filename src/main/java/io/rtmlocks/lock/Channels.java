@@ -138,8 +138,10 @@ final class Channels {
 
     /** @return why nothing may be added to this channel, null if the table has room for it */
     @Nullable
-    Rejection checkRoomFor(ChannelKey key, TableLimits limits) {
-        return nonEmpty.get(key) != null || nonEmpty.size() < limits.channelsMax() ? null : Rejection.tooManyChannels();
+    Rejection checkRoomFor(ChannelKey key, ApplyContext context) {
+        int unusedCount = context.knows(FormatVersion.STATE_PARTS) ? totals.ledger.unused.channelCount() : 0;
+        boolean hasRoom = nonEmpty.size() - unusedCount < context.limits.channelsMax();
+        return hasRoom || nonEmpty.get(key) != null ? null : Rejection.tooManyChannels();
     }
 
     /**
@@ -149,7 +151,7 @@ final class Channels {
      */
     @Nullable
     Rejection addLocks(Channel channel, List<Lock> newLocks, Session creator, Request request, ApplyContext context) {
-        Rejection noRoom = checkRoomFor(channel.key, context.limits);
+        Rejection noRoom = checkRoomFor(channel.key, context);
         if (noRoom != null) {
             return noRoom;
         }

@@ -154,6 +154,11 @@ final class CommandHandler implements Command.Visitor {
     }
 
     @Override
+    public void forgetSession(Command.ForgetSession command) {
+        sessions.forget(command, context);
+    }
+
+    @Override
     public void findSessions(Command.FindSessions command) {
         List<String> known = command.sessionIds().stream()
                 .filter(id -> sessions.get(id) != null)

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  * FREE      | waiter comes back online     |                        | grant next
  * FREE,     | retention time has passed    | removed                | REMOVED
  * temporary |   without a waiter           |                        |
+ *           |   or its room is needed      |                        |
  * any       | remove                       | removed                | LOCK_LOST, reply, waiters rejected, REMOVED
  * any       | a waiter asks for the lock   | the same               | reply, queue changed
  * any       | a wait is promoted to a      | see TakeOver           | reply, queue changed
@@ -98,6 +99,9 @@ final class Lock implements Deadline.Subject {
     /** When the lock is removed, if it is temporary and free. */
     @Nullable
     Deadline removal;
+
+    /** Null unless the lock is among the {@link UnusedLocks}. */
+    UnusedLocks.@Nullable Entry unusedEntry;
 
     /** An upper bound on the tokens of all grants that the lock has had; 0 if unknown. */
     long lastToken;
@@ -184,8 +188,12 @@ final class Lock implements Deadline.Subject {
 
     /** Makes a temporary lock permanent. */
     void makePermanent(ApplyContext context) {
-        isTemporary = false;
-        cancelRemoval(context);
+        if (isTemporary) {
+            isTemporary = false;
+            cancelRemoval(context);
+            channel.countPermanent(this, 1);
+            channel.recount();
+        }
     }
 
     /** Most locks have no limits, and share one object for that. */
@@ -337,11 +345,17 @@ final class Lock implements Deadline.Subject {
 
     private void scheduleRemoval(ApplyContext context) {
         removal = context.scheduleAfter(context.limits.sessionRetentionMillis(), removalAction());
+        recountUnused();
     }
 
     private void cancelRemoval(ApplyContext context) {
         context.deadlines.cancel(removal);
         removal = null;
+        recountUnused();
+    }
+
+    void recountUnused() {
+        channel.totals.ledger.unused.recount(this);
     }
 
     /** Removes the lock from its channel, which may leave the channel empty. */

@@ -136,6 +136,7 @@ public final class LockTable {
         }
         boolean isRefused = isSkipped || skipped.isRefused(command, this, moment);
         command.accept(isRefused ? new SkipHandler(this, context) : new CommandHandler(this, context));
+        ledger.unused.removeExcess(limits, context);
         context.finish();
         ChannelKey used = isRefused ? null : command.channelOfClient();
         if (used != null) {
@@ -197,16 +198,16 @@ public final class LockTable {
      * When the leader must append the next {@link Command.Tick}.
      *
      * <p>A tick is needed when a deadline is due. A few more are appended before then, so that the log records how much of the countdown
-     * has passed, and a new leader can continue from there. An idle table also needs ticks to drop call records and journal entries,
-     * because other shards may need that memory.
+     * has passed, and a new leader can continue from there. An idle table also needs ticks to drop call records, journal entries
+     * and unused locks, because other shards may need that memory.
      *
      * @return {@code Long.MAX_VALUE} for never
      */
     public long nextTickMillis() {
         long recordMillis = callRecords.nextDropMillis(version < FormatVersion.RETRIES_ONCE);
-        long dropMillis = Math.max(
-                journal.isOverBudget(ledger.quota()) ? lastMonotonicMillis : recordMillis,
-                lastMonotonicMillis + DROP_PERIOD_MILLIS);
+        boolean isOverQuota = journal.isOverBudget(ledger.quota()) || ledger.unused.isOverQuota(ledger.quota());
+        long dropMillis =
+                Math.max(isOverQuota ? lastMonotonicMillis : recordMillis, lastMonotonicMillis + DROP_PERIOD_MILLIS);
         long dueMillis = deadlines.nextDueMillis();
         if (dueMillis == Long.MAX_VALUE) {
             return dropMillis;

@@ -248,7 +248,7 @@ final class RequestExecution {
             rejection = channel.checkGuard(request.guard(), session, context);
         }
         if (rejection == null) {
-            rejection = channels.checkRoomFor(channel.key, context.limits);
+            rejection = channels.checkRoomFor(channel.key, context);
         }
         if (rejection == null) {
             channel.write(request, request.authorFor(session.userId), session, context);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * ONLINE  | offline during returnMillis     | OFFLINE    | ttl, or what is left of | skipped; last as long as the locks
  *         |                                 |            | returnMillis            |
  * ONLINE  | logout                          | OFFLINE    | released                | end
+ * ONLINE  | forget, same epoch              | unknown    | (only without locks)    | (only without waits)
  * OFFLINE | online, later epoch             | ONLINE     | ttl stops               | can be granted again
  * OFFLINE | offline again                   | OFFLINE    | as before               | as before
  * OFFLINE | online, same epoch: rejected    | OFFLINE    | kept                    | kept
@@ -363,6 +364,15 @@ final class Sessions {
             grant.lock.endOwnership(grant, null, LockEvent.Cause.LOGOUT, session.userId, context);
         }
         context.effects.add(new Effect.SessionLoggedOut(session.gateway, session.id, session.epoch));
+    }
+
+    void forget(Command.ForgetSession command, ApplyContext context) {
+        Session session = getOnline(command.sessionId(), command.epoch());
+        if (session != null && session.ownedLocks.isEmpty() && session.waiters.isEmpty()) {
+            setOnline(session, false);
+            remove(session, context);
+            context.effects.add(new Effect.SessionForgotten(session.gateway, session.id, session.epoch));
+        }
     }
 
     private static Effect resumed(Session session, boolean wasKnown, boolean hadLoggedOut, ApplyContext context) {

@@ -77,6 +77,9 @@ final class SkipHandler implements Command.Visitor {
     public void sessionLogout(Command.SessionLogout command) {}
 
     @Override
+    public void forgetSession(Command.ForgetSession command) {}
+
+    @Override
     public void findSessions(Command.FindSessions command) {}
 
     @Override

@@ -63,6 +63,7 @@ final class SnapshotRestorer {
         for (Snapshot.LockState lockState : state.locks()) {
             Lock lock = require(channel.locks::get, lockState.name());
             lockState.waiters().forEach(waiter -> lock.queue.add(restoreWaiter(lock, waiter)));
+            lock.recountUnused();
         }
         table.channels.update(channel, table.limits);
     }

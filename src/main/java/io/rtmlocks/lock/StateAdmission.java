@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Metadata;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Enforces the memory budget for state ({@code limits.stateBytes}). While the table is full, or a user has used up their share of the
  * budget, requests that would add state are refused, and all others are accepted. The check uses the table's size before the request, so
  * the last accepted request may exceed the {@link StateQuota}.
+ *
+ * <p>Permanent locks and storage have a lower limit, so that they leave room for sessions, grants and waits. {@link UnusedLocks} count
+ * towards no limit.
  */
 final class StateAdmission {
 
@@ -32,11 +36,41 @@ final class StateAdmission {
     static @Nullable Rejection check(Request request, Session session, ApplyContext context) {
         String userId =
                 request instanceof Request.WriteMetadata write ? write.authorFor(session.userId) : session.userId;
-        boolean isFull = context.ledger.isFull();
-        if (!(isFull || context.ledger.isAtShare(userId)) || !adds(request, session, context)) {
+        StateLedger ledger = context.ledger;
+        boolean isFull = ledger.isFull();
+        boolean isAtShare = ledger.isAtShare(userId);
+        if (!(isFull || isAtShare || ledger.isPermanentFull())) {
             return null;
         }
-        return isFull ? Rejection.stateFull() : Rejection.shareFull();
+        boolean addsPermanent = ledger.limitsPermanent() && addsPermanent(request, session, context.channels);
+        if (!addsPermanent && !adds(request, session, context)) {
+            return null;
+        }
+        if (isFull) {
+            return Rejection.stateFull();
+        }
+        if (addsPermanent && ledger.isPermanentFull()) {
+            return Rejection.permanentStateFull();
+        }
+        return isAtShare && (addsPermanent || !ledger.hasGrantMargin(userId)) ? Rejection.shareFull() : null;
+    }
+
+    private static boolean addsPermanent(Request request, Session session, Channels channels) {
+        if (request instanceof Request.SetLock set) {
+            Lock lock = channels.findLock(set.channel(), set.lockName());
+            return !set.isTemporary() && (lock == null || lock.isTemporary());
+        }
+        return addsStorage(request, session, channels);
+    }
+
+    private static boolean addsStorage(Request request, Session session, Channels channels) {
+        Commit commit = request.commit();
+        if (commit != null) {
+            return growsStorage(commit.toWrite(request.channel()), session, channels);
+        }
+        return request instanceof Request.WriteMetadata write
+                && write.operation() != Operation.REMOVE_METADATA
+                && growsStorage(write, session, channels);
     }
 
     /** Whether the table accepts a session that it does not know yet. A known session can always resume. */
@@ -56,9 +90,8 @@ final class StateAdmission {
 
     private static boolean adds(Request request, Session session, ApplyContext context) {
         Channels channels = context.channels;
-        Commit commit = request.commit();
-        if (commit != null || request instanceof Request.OfLease) {
-            return commit != null && addsStorage(commit.toWrite(request.channel()), session, channels);
+        if (request.commit() != null || request instanceof Request.OfLease) {
+            return addsStorage(request, session, channels);
         }
         Lock lock = channels.findLock(request.channel(), request.lockName());
         Waiter waiter = lock == null ? null : session.waiterFor(lock);
@@ -68,7 +101,7 @@ final class StateAdmission {
                 lock == null || (waiter == null && addsGrant((Request.AcquireLock) request, lock, session, context));
             case ASK_FOR_LOCK -> waiter != null && isLonger(((Request.AskForLock) request).message(), waiter.message);
             case CHANGE_WAIT -> waiter != null && hasReason(request.takeOver());
-            case SET_METADATA, UPDATE_METADATA -> addsStorage((Request.WriteMetadata) request, session, channels);
+            case SET_METADATA, UPDATE_METADATA -> addsStorage(request, session, channels);
             default -> false;
         };
     }
@@ -116,7 +149,7 @@ final class StateAdmission {
         return TextBytes.of(text) > TextBytes.of(former);
     }
 
-    private static boolean addsStorage(Request.WriteMetadata request, Session session, Channels channels) {
+    private static boolean growsStorage(Request.WriteMetadata request, Session session, Channels channels) {
         StoredItems storage = channels.getOrNew(request.channel()).metadata;
         long growth = 0;
         for (Metadata.Change change : Metadata.changesOf(request)) {

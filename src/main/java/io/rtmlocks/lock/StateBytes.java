@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * a lock                              | 0.4 KiB, and 0.7 KiB more for each grant
  * a waiter                            | 1 KiB
  * a session                           | 2 KiB in each shard to which it has sent a request other than subscribe,
- *                                     |   until session.rememberedMs after its end
+ *                                     |   until it leaves the shard, or until session.rememberedMs after its end
  * a cached reply                      | 0.5 KiB or more; it is evicted instead of causing a refusal
  * a hold in the journal               | 1.5 KiB
  * an item of storage                  | 0.3 KiB, and 5 bytes for each character; 14 if the text goes beyond Latin-1
@@ -103,7 +103,11 @@ public final class StateBytes {
     }
 
     static long of(Lock lock) {
-        return LOCK + TextBytes.of(lock.name()) + TextBytes.of(lock.creator);
+        return lock(lock.name(), lock.creator);
+    }
+
+    static long lock(String name, String creator) {
+        return LOCK + TextBytes.of(name) + TextBytes.of(creator);
     }
 
     static long of(Session session) {

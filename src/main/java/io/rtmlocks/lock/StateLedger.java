@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * deadlines, empty channels, replies beyond 4 KiB     | nobody (the 4 KiB are per session, see ReplyBudget)
  * the journal                                         | nobody
  * </pre>
+ *
+ * <p>Two parts of these bytes are also summed separately: the {@link UnusedLocks}, and <em>permanent</em> state, which is storage,
+ * permanent locks and the channels that hold either. <em>Needed</em> bytes are all but those of unused locks. The quota limits only them.
  */
 public final class StateLedger {
 
@@ -35,10 +38,17 @@ public final class StateLedger {
 
     static final String NOBODY = "";
 
+    /** A user may add grants and waits beyond their share, up to the size of their permanent state divided by this number. */
+    private static final int GRANT_MARGIN_DIVISOR = 4;
+
+    final UnusedLocks unused = new UnusedLocks();
+
     private final Deadline.Queue deadlines;
     private final Map<String, Account> accounts = new HashMap<>();
     private final Set<String> largeUsers = new HashSet<>();
+    private final Map<String, Long> permanentBytesByUser = new HashMap<>();
 
+    private long permanentBytes;
     private long bytes;
     private @Nullable StateQuota quota;
     private Set<String> usersAtShare = Set.of();
@@ -76,6 +86,39 @@ public final class StateLedger {
         }
     }
 
+    /** Records that bytes which have been {@linkplain #add added} or subtracted belong to permanent state. */
+    void markPermanent(String userId, long change) {
+        if (change != 0) {
+            permanentBytes += change;
+            permanentBytesByUser.merge(userId, change, (sum, more) -> sum + more == 0 ? null : sum + more);
+        }
+    }
+
+    public long permanentBytes() {
+        return permanentBytes;
+    }
+
+    long permanentBytesOf(String userId) {
+        return permanentBytesByUser.getOrDefault(userId, 0L);
+    }
+
+    /** The bytes of the locks that the table removes when it needs their room. */
+    public long unusedBytes() {
+        return removesUnused() ? unused.bytes() : 0;
+    }
+
+    private boolean removesUnused() {
+        return quota != null && quota.unusedLockBytesMax() > 0;
+    }
+
+    public long neededBytes() {
+        return bytes() - unusedBytes();
+    }
+
+    private long neededBytesOf(String userId) {
+        return bytesOf(userId) - (removesUnused() ? unused.bytesOf(userId) : 0);
+    }
+
     /** The estimated heap of the whole table. */
     public long bytes() {
         return bytes + (long) deadlines.size() * StateBytes.DEADLINE;
@@ -86,9 +129,11 @@ public final class StateLedger {
         return account == null ? 0 : account.bytes;
     }
 
-    /** The bytes of each user who has at least {@link #LARGE_USER_BYTES}. */
+    /** The needed bytes of each user who has at least {@link #LARGE_USER_BYTES}. */
     public Map<String, Long> largeUsers() {
-        return largeUsers.stream().collect(Collectors.toMap(userId -> userId, this::bytesOf));
+        return largeUsers.stream()
+                .filter(userId -> neededBytesOf(userId) >= LARGE_USER_BYTES)
+                .collect(Collectors.toMap(userId -> userId, this::neededBytesOf));
     }
 
     /** @return null until a leader has set a quota. Without a quota, nothing is refused */
@@ -102,10 +147,25 @@ public final class StateLedger {
     }
 
     public boolean isFull() {
-        return quota != null && bytes() >= quota.bytesMax();
+        return quota != null && neededBytes() >= quota.bytesMax();
     }
 
     boolean isAtShare(String userId) {
-        return quota != null && (bytesOf(userId) >= quota.userBytesMax() || usersAtShare.contains(userId));
+        return quota != null && (neededBytesOf(userId) >= quota.userBytesMax() || usersAtShare.contains(userId));
+    }
+
+    /** Whether the quota has a separate limit for permanent state. */
+    boolean limitsPermanent() {
+        return quota != null && quota.permanentBytesMax() > 0;
+    }
+
+    boolean isPermanentFull() {
+        return quota != null && limitsPermanent() && permanentBytes >= quota.permanentBytesMax();
+    }
+
+    /** Whether the user's share is taken mostly by permanent state, which must not keep that user from acquiring locks. */
+    boolean hasGrantMargin(String userId) {
+        long permanent = permanentBytesOf(userId);
+        return limitsPermanent() && neededBytesOf(userId) - permanent < permanent / GRANT_MARGIN_DIVISOR;
     }
 }

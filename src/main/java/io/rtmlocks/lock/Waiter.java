@@ -92,6 +92,7 @@ final class Waiter {
         } else {
             waiter.promote(request.takeOver(), context);
         }
+        locks.forEach(Lock::recountUnused);
     }
 
     /** When the wait began. The monotonic time is on the current leader's clock. */
@@ -317,6 +318,7 @@ final class Waiter {
     private void leaveQueues(ApplyContext context) {
         for (Lock each : locks) {
             each.queue.remove(this);
+            each.recountUnused();
         }
         session.removeWaiter(this);
         lock.channel().markUsed(context);

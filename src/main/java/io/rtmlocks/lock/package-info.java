@@ -35,6 +35,7 @@
  *       {@code gateway.api.Callers} and {@code gateway.ShardCalls}
  *   <li>What happens to locks and waiters when a session goes offline and comes back? {@link Sessions}
  *   <li>Which user is charged for memory, and what does a full table refuse? {@link StateLedger}, {@link StateAdmission}
+ *   <li>When is a temporary lock removed early? {@link UnusedLocks}
  *   <li>What does a user lose in a sign-out? {@link Eviction}
  *   <li>When does a hold start and end? {@link HoldChanges}
  *   <li>What happens in place of a command that throws? {@link SkipHandler}

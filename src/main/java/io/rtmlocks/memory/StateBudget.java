@@ -4,6 +4,7 @@ package io.rtmlocks.memory;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.OperatorView.UserBytes;
 import io.rtmlocks.lock.StateLedger;
+import io.rtmlocks.lock.model.StateQuota;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,9 @@ public final class StateBudget {
     /** A table's size is reported again as soon as it has changed by more than the budget divided by this. */
     private static final int REPORT_STEP_DIVISOR = 1024;
 
+    /** Permanent locks and storage cannot use the last quarter of the budget, which stays for sessions, grants and waits. */
+    private static final int PERMANENT_RESERVE_DIVISOR = 4;
+
     private static final int HISTORY_DIVISOR = 16;
     private static final long HISTORY_BYTES_MIN = 128 * 1024;
 
@@ -41,12 +45,20 @@ public final class StateBudget {
     private final Map<String, Long> bytesByUser = new HashMap<>();
 
     private volatile long usedBytes;
+    private volatile long neededBytes;
+    private volatile long permanentBytes;
     private volatile long callRecordBytes;
     private volatile int replicas;
     private final AtomicLong reports = new AtomicLong();
 
-    private record Usage(long bytes, Map<String, Long> largeUsers, long journalBytes, long callRecordBytes) {
-        static final Usage NONE = new Usage(0, Map.of(), 0, 0);
+    private record Usage(
+            long bytes,
+            Map<String, Long> largeUsers,
+            long journalBytes,
+            long callRecordBytes,
+            long unusedBytes,
+            long permanentBytes) {
+        static final Usage NONE = new Usage(0, Map.of(), 0, 0, 0, 0);
     }
 
     /** @param bytesMax 0 for no budget */
@@ -62,7 +74,9 @@ public final class StateBudget {
                 ledger.bytes(),
                 ledger.largeUsers(),
                 table.journal().bytes(),
-                table.callRecords().bytes());
+                table.callRecords().bytes(),
+                ledger.unusedBytes(),
+                ledger.permanentBytes());
         replace(usageByShard.put(shard, usage), usage);
     }
 
@@ -75,6 +89,8 @@ public final class StateBudget {
         Usage former = formerOrNull == null ? Usage.NONE : formerOrNull;
         usedBytes = usedBytes + usage.bytes - former.bytes;
         callRecordBytes = callRecordBytes + usage.callRecordBytes - former.callRecordBytes;
+        neededBytes = neededBytes + (usage.bytes - usage.unusedBytes) - (former.bytes - former.unusedBytes);
+        permanentBytes = permanentBytes + usage.permanentBytes - former.permanentBytes;
         replicas = usageByShard.size();
         if (!usage.largeUsers.equals(former.largeUsers)) {
             usage.largeUsers.forEach((userId, bytes) -> bytesByUser.merge(userId, bytes, Long::sum));
@@ -85,8 +101,8 @@ public final class StateBudget {
     }
 
     /** Whether a table has changed so much since its last report that the next one must not wait. */
-    public boolean isReportDue(long reportedBytes, StateLedger ledger) {
-        return bytesMax > 0 && Math.abs(ledger.bytes() - reportedBytes) > bytesMax / REPORT_STEP_DIVISOR;
+    public boolean isReportDue(long reportedBytes, long presentBytes) {
+        return bytesMax > 0 && Math.abs(presentBytes - reportedBytes) > bytesMax / REPORT_STEP_DIVISOR;
     }
 
     /** A counter that increases whenever a table's size is reported or a replica is removed. */
@@ -101,6 +117,31 @@ public final class StateBudget {
 
     public long usedBytes() {
         return usedBytes;
+    }
+
+    /** The used bytes without those of unused temporary locks, which the tables remove when they need the room. */
+    public long neededBytes() {
+        return neededBytes;
+    }
+
+    /** The size of the permanent locks and the storage. */
+    public long permanentBytes() {
+        return permanentBytes;
+    }
+
+    /** The part of a budget that permanent locks and storage may take. */
+    public static long permanentPartOf(long bytesMax) {
+        return bytesMax - bytesMax / PERMANENT_RESERVE_DIVISOR;
+    }
+
+    /** How full the part for permanent state is; 0 without a budget. */
+    public int permanentPercent() {
+        return bytesMax == 0 ? 0 : (int) Math.round((double) PERCENT * permanentBytes / permanentPartOf(bytesMax));
+    }
+
+    /** Whether the other needed state takes more than half of the room that permanent state leaves. */
+    public boolean isShort() {
+        return bytesMax > 0 && neededBytes - permanentBytes > bytesMax - neededBytes;
     }
 
     /**
@@ -120,6 +161,21 @@ public final class StateBudget {
     /** A shard's fair share of the bytes that are available for journals. */
     public long journalBytesMax(int shard, long roomBytes) {
         return fairPart(shard, roomBytes, Usage::journalBytes);
+    }
+
+    /** A shard's fair share of the bytes that are available for unused temporary locks. */
+    public long unusedLockBytesMax(int shard, long roomBytes) {
+        return fairPart(shard, roomBytes, Usage::unusedBytes);
+    }
+
+    /**
+     * The room for all journals. It shrinks to half as permanent state fills its part, so that the two together never reach into the
+     * reserve.
+     */
+    public long journalRoomBytes() {
+        long usualBytes = bytesMax / StateQuota.JOURNAL_DIVISOR;
+        long leftBytes = bytesMax - bytesMax / RESERVE_DIVISOR - permanentBytes;
+        return Math.max(usualBytes / 2, Math.min(usualBytes, leftBytes));
     }
 
     /** The size of the records of HTTP calls in all shards, which is not part of {@link #usedBytes}. */

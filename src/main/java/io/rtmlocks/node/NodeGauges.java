@@ -113,6 +113,8 @@ final class NodeGauges {
     private void observeState(StateBudget budget) {
         meters.observe(Metric.STATE_BYTES, budget::usedBytes);
         meters.observe(Metric.STATE_BUDGET, budget::bytesMax);
+        meters.observe(Metric.STATE_PERMANENT, budget::permanentBytes);
+        meters.observe(Metric.STATE_PERMANENT_BUDGET, () -> StateBudget.permanentPartOf(budget.bytesMax()));
         meters.observe(Metric.STATE_USER_BUDGET, budget::userBytesMax);
         meters.observe(
                 Metric.STATE_LARGEST_USER,

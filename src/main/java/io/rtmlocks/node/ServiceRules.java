@@ -35,6 +35,8 @@ final class ServiceRules {
      */
     static final long SETTLE_MILLIS = 2_000;
 
+    private static final int PERMANENT_WARNING_PERCENT = 70;
+
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRules.class);
 
     private final Map<Condition, Long> sinceMillis = new EnumMap<>(Condition.class);
@@ -233,6 +235,13 @@ final class ServiceRules {
                     Condition.STATE_FULL,
                     node.shards.stateFull()
                             + " shards refuse requests that add state because their memory is used up: see 'users list'");
+        }
+        if (node.shards.permanentPercent() >= PERMANENT_WARNING_PERCENT) {
+            reasons.put(
+                    Condition.PERMANENT_STATE_HIGH,
+                    "permanent locks and storage take " + node.shards.permanentPercent()
+                            + "% of their part of limits.stateBytes, and at 100% new ones are refused: remove unused"
+                            + " channels, or raise the heap");
         }
         if (node.disk == DiskState.SLOW) {
             reasons.put(

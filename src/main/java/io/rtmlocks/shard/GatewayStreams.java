@@ -137,7 +137,7 @@ final class GatewayStreams {
 
     /**
      * Tracks each session's user, and whether the session may be waiting for a lock. Forgets a session and its rights when its connection
-     * ends; the gateway sends the rights again when it next announces the session.
+     * ends or it leaves the shard; the gateway sends the rights again when it next announces the session.
      */
     void onCommand(String gateway, Command command) {
         GatewayStream stream = byGateway.get(gateway);
@@ -153,6 +153,8 @@ final class GatewayStreams {
             removeRights(gateway, offline.sessionId(), offline.epoch());
         } else if (command instanceof Command.SessionLogout logout) {
             removeRights(gateway, logout.sessionId(), logout.epoch());
+        } else if (command instanceof Command.ForgetSession forget) {
+            removeRights(gateway, forget.sessionId(), forget.epoch());
         }
     }
 

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.StateBytes;
 import io.rtmlocks.lock.StateLedger;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.memory.StateBudget;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +49,14 @@ final class QuotaKeeper {
     private static final long SPARE_REPLY_BYTES_MIN = 8 * 1024;
 
     /**
+     * Unused temporary locks cannot use the last quarter of the budget either. They always get the budget divided by the second number, so
+     * that a lock on a full node does not vanish between its creation and its first acquire.
+     */
+    private static final int UNUSED_RESERVE_DIVISOR = 4;
+
+    private static final int UNUSED_MIN_DIVISOR = 32;
+
+    /**
      * Limits the state that commands may add while they are appended but not yet applied. The limit is the node's budget divided by its
      * number of replicas, and then by this number.
      */
@@ -62,7 +71,7 @@ final class QuotaKeeper {
     private static final int CALL_RECORD_RESERVE_DIVISOR = 4;
     private static final long CALL_RECORD_BYTES_MIN = 256 * 1024;
 
-    /** The quota is renewed when its limit for the journal or for call records differs from the wanted limit by more than an eighth. */
+    /** The quota is renewed when its limit for the journal, call records or unused locks is off by more than an eighth. */
     private static final int SHARED_ROOM_DIVISOR = 8;
 
     private final int shard;
@@ -147,11 +156,14 @@ final class QuotaKeeper {
         }
         reportsSeen = budget.reports();
         StateLedger ledger = lockTable.ledger();
-        long usedBytes = budget.usedBytes();
+        long usedBytes = budget.neededBytes();
         long occupiedBytes = usedBytes + borrowedByCallRecords();
         Limit table = StateBudget.isFull(occupiedBytes, bytesMax)
                 ? new Limit(0, 0)
-                : new Limit(ledger.bytes(), 2 * (bytesMax - occupiedBytes) / Math.max(SHARDS_MIN, budget.replicas()));
+                : new Limit(ledger.neededBytes(), shardRoomOf(bytesMax - occupiedBytes));
+        boolean hasParts = lockTable.version() >= FormatVersion.STATE_PARTS;
+        Limit permanent = hasParts ? permanentLimit(ledger) : new Limit(0, 0);
+        long unusedBytes = hasParts ? unusedLockBytesMax(occupiedBytes) : 0;
         Limit user = StateBudget.isNearlyFull(usedBytes, bytesMax)
                 ? new Limit(budget.reservedUserBytes(), 0)
                 : userLimit(ledger);
@@ -159,11 +171,13 @@ final class QuotaKeeper {
         Limit replies = new Limit(0, Math.max(SPARE_REPLY_BYTES_MIN, replyRoomBytes / budget.replicas()));
         List<String> usersAtShare = budget.usersAtShare();
         long shardShareBytes = budget.bytesMax() / budget.replicas();
-        long journalBytes = budget.journalBytesMax(shard, budget.bytesMax() / StateQuota.JOURNAL_DIVISOR);
+        long journalBytes = budget.journalBytesMax(shard, budget.journalRoomBytes());
         long recordBytes = callRecordBytesMax(bytesMax - usedBytes);
         StateQuota present = ledger.quota();
         boolean willDo = present != null
                 && table.isCloseTo(present.bytesMax())
+                && permanent.isCloseTo(present.permanentBytesMax())
+                && willDo(present.unusedLockBytesMax(), unusedBytes, ledger.unusedBytes())
                 && user.isCloseTo(present.userBytesMax())
                 && replies.isCloseTo(present.spareReplyBytesMax())
                 && usersAtShare.equals(present.usersAtShare())
@@ -185,7 +199,26 @@ final class QuotaKeeper {
                         replies.bytesMax(),
                         shardShareBytes,
                         journalBytes,
-                        recordBytes);
+                        recordBytes,
+                        unusedBytes,
+                        permanent.bytesMax());
+    }
+
+    private long shardRoomOf(long freeBytes) {
+        return 2 * freeBytes / Math.max(SHARDS_MIN, budget.replicas());
+    }
+
+    /** The limit is never 0, which would mean that there is none. A table without permanent state can thus take one more request. */
+    private Limit permanentLimit(StateLedger ledger) {
+        long partBytes = StateBudget.permanentPartOf(bytesMax);
+        return StateBudget.isFull(budget.permanentBytes(), partBytes)
+                ? new Limit(1, 0)
+                : new Limit(ledger.permanentBytes(), Math.max(1, shardRoomOf(partBytes - budget.permanentBytes())));
+    }
+
+    private long unusedLockBytesMax(long occupiedBytes) {
+        long roomBytes = bytesMax - bytesMax / UNUSED_RESERVE_DIVISOR - occupiedBytes;
+        return Math.max(1, budget.unusedLockBytesMax(shard, Math.max(roomBytes, bytesMax / UNUSED_MIN_DIVISOR)));
     }
 
     private long borrowedByCallRecords() {

@@ -2,6 +2,7 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.StateLedger;
 import io.rtmlocks.memory.StateBudget;
 
 /** Reports the size of a replica's table to the {@link StateBudget} of its node. Confined to the shard's context. */
@@ -11,6 +12,7 @@ final class UsageReporter {
     private final StateBudget budget;
 
     private long reportedBytes;
+    private long reportedNeededBytes;
 
     UsageReporter(int shard, StateBudget budget) {
         this.shard = shard;
@@ -20,6 +22,7 @@ final class UsageReporter {
     /** Call this periodically. A replica outside the shard's group is empty, and needs no part of the budget. */
     void report(LockTable table, boolean isMember) {
         reportedBytes = table.ledger().bytes();
+        reportedNeededBytes = table.ledger().neededBytes();
         if (isMember) {
             budget.report(shard, table);
         } else {
@@ -28,7 +31,9 @@ final class UsageReporter {
     }
 
     void onApplied(LockTable table) {
-        if (budget.isReportDue(reportedBytes, table.ledger())) {
+        StateLedger ledger = table.ledger();
+        if (budget.isReportDue(reportedBytes, ledger.bytes())
+                || budget.isReportDue(reportedNeededBytes, ledger.neededBytes())) {
             report(table, true);
         }
     }

@@ -154,6 +154,12 @@ public enum Metric {
             Kind.GAUGE,
             "rtm_state_budget_bytes",
             "The most replicated state that this node accepts (limits.stateBytes)"),
+    STATE_PERMANENT(
+            Kind.GAUGE, "rtm_state_permanent_bytes", "The part of the state that is permanent locks and storage"),
+    STATE_PERMANENT_BUDGET(
+            Kind.GAUGE,
+            "rtm_state_permanent_budget_bytes",
+            "The most permanent locks and storage that this node accepts"),
     STATE_LARGEST_USER(
             Kind.GAUGE,
             "rtm_state_largest_user_bytes",

@@ -61,6 +61,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
         OTHER_CLUSTER(Status.READY),
+        PERMANENT_STATE_HIGH(Status.READY),
         DISK_SLOW(Status.READY),
         UNDER_REPLICATED(Status.READY);
 

@@ -90,6 +90,13 @@ final class EffectLines implements EffectVisitor {
     }
 
     @Override
+    public void sessionForgotten(Effect.SessionForgotten effect) {
+        lines.addAll(toSession(effect.gateway(), effect.sessionId(), "forgotten")
+                .number("epoch", effect.epoch())
+                .lines());
+    }
+
+    @Override
     public void lockLost(Effect.LockLost effect) {
         FieldText line = toSession(effect.gateway(), effect.sessionId(), "LOCK_LOST");
         effect.loss().describe(line);

@@ -25,6 +25,8 @@ public interface EffectVisitor {
             channelRead(it);
         } else if (effect instanceof Effect.SessionsFound it) {
             sessionsFound(it);
+        } else if (effect instanceof Effect.SessionForgotten it) {
+            sessionForgotten(it);
         } else if (effect instanceof Effect.Resumed it) {
             resumed(it);
         } else if (effect instanceof Effect.SessionLoggedOut it) {
@@ -67,6 +69,8 @@ public interface EffectVisitor {
     void channelRead(Effect.ChannelRead effect);
 
     void sessionsFound(Effect.SessionsFound effect);
+
+    void sessionForgotten(Effect.SessionForgotten effect);
 
     void resumed(Effect.Resumed effect);
 

@@ -106,6 +106,8 @@ final class RandomCommands {
                 learnGrants(replied.sessionId(), replied.stampedReply().reply());
             } else if (effect instanceof Effect.StorageEventPublished storage) {
                 lastRevision = storage.event().majorRevision();
+            } else if (effect instanceof Effect.SessionForgotten forgotten) {
+                online.put(forgotten.sessionId(), false);
             }
         }
     }
@@ -153,7 +155,9 @@ final class RandomCommands {
                 chance(50) ? Long.MAX_VALUE : random.nextLong(10_000),
                 chance(50) ? Long.MAX_VALUE : random.nextLong(30_000),
                 chance(50) ? Long.MAX_VALUE : random.nextLong(8_000),
-                chance(60) ? Long.MAX_VALUE : random.nextLong(1, 4_000)));
+                chance(60) ? Long.MAX_VALUE : random.nextLong(1, 4_000),
+                chance(15) ? 0 : chance(40) ? Long.MAX_VALUE : random.nextLong(1, 4_000),
+                chance(15) ? 0 : chance(50) ? Long.MAX_VALUE : random.nextLong(1, 6_000)));
     }
 
     private void advanceTime() {
@@ -201,6 +205,9 @@ final class RandomCommands {
         }
         if (dice == PERCENT - 1) {
             return new Command.FindSessions(random.nextInt(3), List.of(session, "never online"));
+        }
+        if (dice == PERCENT - 3) {
+            return new Command.ForgetSession(session, epoch(session) + (chance(80) ? 0 : chance(50) ? -1 : 1));
         }
         if (dice == PERCENT - 2) {
             Request.Subscribe kinds =

@@ -59,6 +59,16 @@ final class RandomRun {
         }
 
         @Override
+        public long lock(String name, String creator) {
+            return StateBytes.lock(name, creator);
+        }
+
+        @Override
+        public long deadline() {
+            return StateBytes.DEADLINE;
+        }
+
+        @Override
         public long item(String key, String value, String author) {
             return StateBytes.item(key, value, author);
         }
@@ -141,6 +151,8 @@ final class RandomRun {
         }
         if (checks.contains(Check.ORACLE)) {
             compareWithOracle(step, filteredEffects);
+            expectSame("Oracle", oracle.unusedBytes(), table.ledger.unused.bytes());
+            expectSame("Oracle", oracle.permanentBytes(), table.ledger.permanentBytes());
             if (table.sessions.replies.forgottenReplies() > forgottenBefore) {
                 table.sessions.all().forEach(session -> oracle.keepOnly(session.id, session.replyCache.entries()));
             }

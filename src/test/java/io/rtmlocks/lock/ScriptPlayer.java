@@ -31,7 +31,8 @@ import java.util.stream.Stream;
  * leader -3h                      a new leader, whose clock is three hours behind
  * leader 0s locksPerChannelMax=2  a new leader with other limits
  * settings locksPerChannelMax=2   other limits under the same leader
- * quota bytes=0 atShare=bob       another part of the state budget; also userBytes, spareReplyBytes and keyBytes
+ * quota bytes=0 atShare=bob       another part of the state budget; also userBytes, spareReplyBytes, keyBytes,
+ *                                 unusedBytes and permanentBytes
  * expiry c*:60s,d:90s disputed    the rules of expiry, or none
  * watched c,d | expire c,d        the leader records subscribers of these channels, or finds them expired
  * tick                            runs the timers that are due
@@ -175,7 +176,9 @@ final class ScriptPlayer {
                 bytes.applyAsLong("spareReplyBytes"),
                 Long.MAX_VALUE,
                 0,
-                bytes.applyAsLong("keyBytes"));
+                bytes.applyAsLong("keyBytes"),
+                bytes.applyAsLong("unusedBytes"),
+                bytes.applyAsLong("permanentBytes"));
     }
 
     private void restore() {

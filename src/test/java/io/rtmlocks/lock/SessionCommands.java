@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The commands of a session in a script. Each request gets the session's next number as its {@code id=}.
  *
  * <pre>
- * online | offline | gone             epoch= of the connection, else the present one (online: the next); online at=g2
+ * online | offline | gone | forget    epoch= of the connection, else the present one (online: the next); online at=g2
  *                                     offline return=30s; online forbid=3 for a wait that its rights do not allow
  *                                     online knows=1 after the block with that stamp
  * evicted                             reason=spam by=Maria: an operator ends the session
@@ -73,6 +73,7 @@ final class SessionCommands {
                 new Command.SessionOffline(
                         session, epoch(session, line), ScriptLine.millis(line.option("return", "0ms")));
             case "gone" -> new Command.SessionLogout(session, epoch(session, line));
+            case "forget" -> new Command.ForgetSession(session, epoch(session, line));
             case "evicted" -> new Command.SessionLogout(session, epoch(session, line), revocation(line));
             case "blocked", "unblocked" -> block(session, verb.equals("unblocked"), line);
             case "forbidden" -> {

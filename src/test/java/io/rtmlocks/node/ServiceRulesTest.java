@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 class ServiceRulesTest {
 
     private static final long INTERVAL_MILLIS = 250;
-    private static final ShardHealth GOOD = new ShardHealth(4, 0, 0, 0);
-    private static final ShardHealth FULL = new ShardHealth(4, 0, 0, 1);
+    private static final ShardHealth GOOD = new ShardHealth(4, 0, 0, 0, 0);
+    private static final ShardHealth FULL = new ShardHealth(4, 0, 0, 1, 0);
     private static final ClusterHealth CONFIRMED = new ClusterHealth(4, true, "");
     private static final Observation HEALTHY = member(true, true, Set.of());
     private static final Observation WITHOUT_QUORUM = member(false, true, Set.of());
@@ -67,7 +67,7 @@ class ServiceRulesTest {
                 Status.NOT_READY,
                 "the nodes [b] are too old; a rolling upgrade starts from format " + FormatVersion.PREVIOUS);
         expect(member(true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
-        expect(alone(false, new ShardHealth(4, 3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
+        expect(alone(false, new ShardHealth(4, 3, 0, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
         expect(
                 new Observation(DiskState.GOOD, false, Set.of(), true, GOOD, 0, Peers.ofSingleNode(true)),
@@ -83,7 +83,7 @@ class ServiceRulesTest {
     @Test
     void nodeThatServesButDoesNotGrant_isLimited() {
         expect(alone(false, GOOD, 299_500), Status.LIMITED, "granting no locks for another 300 s");
-        expect(alone(false, new ShardHealth(4, 0, 2, 0), 0), Status.LIMITED, "the disk of their leader is full");
+        expect(alone(false, new ShardHealth(4, 0, 2, 0, 0), 0), Status.LIMITED, "the disk of their leader is full");
         expect(alone(false, FULL, 0), Status.LIMITED, "memory");
     }
 
@@ -111,7 +111,7 @@ class ServiceRulesTest {
     private static Observation serving(int shards, ClusterHealth health, String... relayedNodes) {
         Peers peers = new Peers(true, false, Set.of(), true, "", "", Set.of(relayedNodes), Map.of(), health);
         return new Observation(
-                DiskState.GOOD, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
+                DiskState.GOOD, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0, 0), 0, peers);
     }
 
     @Test
@@ -232,7 +232,7 @@ class ServiceRulesTest {
     @Test
     void emptyNode_namesOnlyInit_andWaitsForTheOperator() {
         Observation empty = new Observation(
-                DiskState.GOOD, false, Set.of(), false, new ShardHealth(0, 4, 0, 0), 0, Peers.ofSingleNode(false));
+                DiskState.GOOD, false, Set.of(), false, new ShardHealth(0, 4, 0, 0, 0), 0, Peers.ofSingleNode(false));
 
         ServiceState state = evaluateFor(empty, ServiceRules.FIRST_LOG_AFTER_MILLIS);
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -79,9 +80,19 @@ class QuotaKeeperTest {
         return write("c" + channels++, 1, VALUE);
     }
 
-    private Cause fill(String user, IntUnaryOperator shardOfWrite) {
+    /** As large as a write, but not permanent. */
+    private Request nextGrant() {
+        GrantTerms terms = new GrantTerms(false, 0, false, 0, 0, VALUE);
+        return TableFiller.acquire("c" + channels++, List.of("l"), terms, 0);
+    }
+
+    private Cause fill(String user, IntUnaryOperator shardOfRequest) {
+        return fill(user, shardOfRequest, this::nextGrant);
+    }
+
+    private Cause fill(String user, IntUnaryOperator shardOfRequest, Supplier<Request> requests) {
         for (int i = 0; ; i++) {
-            Cause cause = shards.get(shardOfWrite.applyAsInt(i)).send(user, nextWrite());
+            Cause cause = shards.get(shardOfRequest.applyAsInt(i)).send(user, requests.get());
             if (cause != null) {
                 return cause;
             }
@@ -187,6 +198,43 @@ class QuotaKeeperTest {
         assertThat(user).isGreaterThan(10);
         assertThat(usedBytes()).isBetween(BUDGET * 9 / 10, BUDGET);
         assertThat(renewals).isLessThan(channels / 4);
+    }
+
+    @Test
+    void storageAndAFullJournal_leaveRoomForGrants() {
+        assertThat(fill("alice", i -> 0, this::nextWrite)).isEqualTo(Cause.SHARE_FULL);
+        assertThat(fill("bob", i -> i % SHARDS, this::nextWrite)).isNotNull();
+        assertThat(fill("carol", i -> i % SHARDS, this::nextWrite)).isEqualTo(Cause.STATE_FULL);
+        assertThat(budget.permanentBytes()).isCloseTo(BUDGET * 3 / 4, withPercentage(3));
+
+        JournalSettings settings = new JournalSettings(List.of(Glob.ANY), 3_600_000, BUDGET, List.of());
+        shards.get(0).filler.apply(new Command.LimitsChanged(TableLimits.STANDARD.withJournal(settings)));
+        hold(shards.get(0), 5_000);
+
+        assertThat(shards)
+                .allSatisfy(shard -> assertThat(shard.send("dave", nextGrant())).isNull());
+    }
+
+    @Test
+    void unusedLocksInOneShard_giveWayToGrantsInAnother() {
+        Shard first = shards.get(0);
+        for (int i = 0; i < 20_000; i++) {
+            String channel = "record" + i;
+            assertThat(first.send("alice", TableFiller.acquire(channel, List.of("l"), GrantTerms.DEFAULT, 0)))
+                    .isNull();
+            first.send("alice", Requests.release(channel(channel), "l"));
+        }
+        assertThat(first.filler.table.ledger().unusedBytes()).isGreaterThan(BUDGET / 2);
+
+        for (String user : List.of("alice", "bob")) {
+            fill(user, i -> 1);
+            first.renew();
+            for (int second = 0; second < 10; second++) {
+                first.filler.apply(new Command.Tick());
+            }
+            assertThat(usedBytes()).isLessThan(BUDGET);
+        }
+        assertThat(shards.get(1).filler.table.ledger().bytes()).isGreaterThan(BUDGET * 2 / 3);
     }
 
     /** Each log applies a command only when its leader cannot go on, so as much as possible is under way. */

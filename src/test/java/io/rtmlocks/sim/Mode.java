@@ -44,7 +44,10 @@ public enum Mode {
     EXCEPTIONS(4),
 
     /** A user with narrow rights sends valid frames in any order. */
-    MISBEHAVING_USER(3);
+    MISBEHAVING_USER(3),
+
+    /** A session leaves a shard after seconds without a request there. */
+    BRIEF_STAYS(2);
 
     private final int oneIn;
 

@@ -152,6 +152,9 @@ public final class ObservedNode extends SimulatedNode {
                     if (method.getName().equals("append")) {
                         simulation.notifyInvariants(
                                 invariant -> invariant.onAppendRequested(shard, (Command) arguments[1]));
+                        if (arguments[1] instanceof Command.ForgetSession) {
+                            simulation.count("shards left");
+                        }
                         arguments[1] = simulation.defect().appended((Command) arguments[1]);
                     }
                     if (method.getName().equals("read")) {
@@ -248,8 +251,11 @@ public final class ObservedNode extends SimulatedNode {
     private GatewaySettings settings(String node) {
         Config.UserLimit work = simulation.workPerSecond();
         int bufferBytes = simulation.has(Mode.OVERLOAD) ? SCARCE_BUFFER_BYTES : 0;
+        long stayMillis = simulation.has(Mode.BRIEF_STAYS) ? HEARTBEAT_MILLIS : REPLY_RETENTION_MILLIS;
         return new GatewaySettings(
-                CONFIGS.computeIfAbsent(node + work + bufferBytes, key -> config(node, work, bufferBytes)),
+                CONFIGS.computeIfAbsent(
+                        node + work + bufferBytes + "/" + stayMillis,
+                        key -> config(node, work, bufferBytes, stayMillis)),
                 UNLIMITED,
                 List.of("secret"),
                 Times.DELIVERY_MILLIS,
@@ -260,7 +266,7 @@ public final class ObservedNode extends SimulatedNode {
     }
 
     /** The rates of a session have their defaults. No settings yield an allowance that is both small and not strict. */
-    private static Config config(String node, Config.UserLimit work, int bufferBytes) {
+    private static Config config(String node, Config.UserLimit work, int bufferBytes, long stayMillis) {
         Config config = TestSettings.config(Map.ofEntries(
                 Map.entry("node.name", node),
                 Map.entry("data.dir", "simulated"),
@@ -271,6 +277,7 @@ public final class ObservedNode extends SimulatedNode {
                 Map.entry("session.rememberedMs", "" + SESSION_RETENTION_MILLIS),
                 Map.entry("limits.requestBurst", work.value() < Simulation.DEFAULT_WORK_PER_SECOND ? "0" : "1000"),
                 Map.entry("limits.subscriptionsPerUser", "" + UNLIMITED),
+                Map.entry("limits.answerKeptMs", "" + stayMillis),
                 Map.entry("limits.inFlightPerSession", "1000"),
                 Map.entry("limits.refusalsInARow", "" + UNLIMITED),
                 Map.entry("limits.queuedBytesPerConnection", "" + 160 * 1024)));

@@ -59,6 +59,7 @@ class SimulationTest {
                             "responses of the HTTP API with 201",
                             "responses of the HTTP API with 410",
                             "reads",
+                            "shards left",
                             "webhooks",
                             "webhooks repeated",
                             "gaps told",

@@ -32,6 +32,7 @@ public final class ClientSession {
     private final PendingRequests requests = new PendingRequests();
     private final FrameDelivery delivery = new FrameDelivery();
     private final SessionShards shards = new SessionShards();
+    private final ShardUse use = new ShardUse();
     private final SessionGrants grants = new SessionGrants();
     private final LostRights lostRights = new LostRights(grants);
     private Access access;
@@ -73,6 +74,10 @@ public final class ClientSession {
 
     public SessionShards shards() {
         return shards;
+    }
+
+    public ShardUse use() {
+        return use;
     }
 
     public SessionGrants grants() {

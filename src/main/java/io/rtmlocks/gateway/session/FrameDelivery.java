@@ -334,6 +334,21 @@ public final class FrameDelivery {
         socket.sendHeartbeat(frame, sentHeartbeat);
     }
 
+    /** The number of the connection's latest heartbeat, 0 before the first. */
+    public long sentHeartbeat() {
+        return sentHeartbeat;
+    }
+
+    /** The highest number that the client has answered on this connection, 0 for none. */
+    public long acknowledgedHeartbeat() {
+        return acknowledgedHeartbeat;
+    }
+
+    /** Whether the session has a connection, and no frame is waiting to be written to it. */
+    public boolean hasWrittenAll() {
+        return socket != null && !isHeldBack && !socket.hasQueuedFrames();
+    }
+
     /** False before the first heartbeat of the connection. */
     public boolean isLatestHeartbeatAcknowledged() {
         return sentHeartbeat > 0 && acknowledgedHeartbeat == sentHeartbeat;

@@ -23,12 +23,16 @@ import org.jspecify.annotations.Nullable;
  * UNCERTAIN  | either of them says that the shard is not in use          | UNUSED
  * UNCERTAIN  | the session sends the shard a request                     | REGISTERED
  * REGISTERED | the session goes offline with no lock or request there    | VACATED
+ * REGISTERED | the connected session has stopped using the shard         | LEAVING
+ * LEAVING    | the shard has forgotten the session                       | UNUSED
+ * LEAVING    | a request to the shard, a new epoch or a new stream       | REGISTERED
  * VACATED    | a move soon after an unconfirmed move                     | UNCERTAIN
  * VACATED    | the session comes online, here or at another gateway      | UNUSED
  * </pre>
  *
- * <p>Only registered and vacated shards are told when the session goes online or offline. A session that lasts for many pages therefore
- * causes work only in the shards that its current page uses.
+ * <p>Only registered, leaving and vacated shards are told when the session goes online or offline. A session that lasts for many pages
+ * therefore causes work only in the shards that its current page uses. A leaving shard may or may not know the session, so the session is
+ * announced there again before its next request.
  */
 public final class SessionShards {
 
@@ -38,10 +42,11 @@ public final class SessionShards {
      */
     private record Wait(IntPredicate isDispensable, Runnable onAllReplied) {}
 
-    /** The shards to which the session has been announced, including those in {@link #vacatedShards}. */
+    /** The shards to which the session has been announced, including those in {@link #vacatedShards} and {@link #leavingShards}. */
     private final BitSet registeredShards = new BitSet();
 
     private final BitSet vacatedShards = new BitSet();
+    private final BitSet leavingShards = new BitSet(0);
     private final BitSet uncertainShards = new BitSet();
     /** The shards that count the session as online in its epoch, and have said so in their present stream. */
     private final BitSet onlineShards = new BitSet();
@@ -65,7 +70,11 @@ public final class SessionShards {
 
     /** @return false when the shard knows the session already */
     public boolean register(int shard) {
-        boolean isNew = !registeredShards.get(shard);
+        boolean isNew = !registeredShards.get(shard) || leavingShards.get(shard);
+        if (leavingShards.get(shard)) {
+            leavingShards.clear(shard);
+            onlineShards.clear(shard);
+        }
         registeredShards.set(shard);
         uncertainShards.clear(shard);
         vacatedShards.clear(shard);
@@ -139,9 +148,29 @@ public final class SessionShards {
         }
     }
 
+    /** The shard has been told to forget the session, so its not knowing the session is no sign of lost state. */
+    public void onLeaving(int shard) {
+        leavingShards.set(shard);
+        grantingShards.clear(shard);
+    }
+
+    public boolean isLeaving(int shard) {
+        return leavingShards.get(shard);
+    }
+
+    /** The shard has forgotten the session. That changes nothing if the session has been announced there again. */
+    public void onForgotten(int shard) {
+        if (leavingShards.get(shard)) {
+            List.of(leavingShards, registeredShards, vacatedShards, onlineShards, waitingShards)
+                    .forEach(shards -> shards.clear(shard));
+            onReply(shard);
+        }
+    }
+
     /** A new epoch begins: every shard that the session uses has to confirm it. */
     void onNewEpoch() {
         onlineShards.clear();
+        leavingShards.clear();
         registeredShards.andNot(vacatedShards);
         grantingShards.andNot(vacatedShards);
         vacatedShards.clear();
@@ -151,6 +180,7 @@ public final class SessionShards {
     public void onStreamStarted(int shard) {
         onlineShards.clear(shard);
         absentShards.clear(shard);
+        leavingShards.clear(shard);
     }
 
     public boolean mayBeKnown(int shard) {

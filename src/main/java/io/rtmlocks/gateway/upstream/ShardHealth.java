@@ -8,5 +8,6 @@ package io.rtmlocks.gateway.upstream;
  * @param withoutLeader those whose leader the gateway cannot reach
  * @param diskFull those whose leader has no disk space for anything new
  * @param stateFull those that have no memory for new state
+ * @param permanentPercent how much of their part of this node's memory permanent locks and storage take
  */
-public record ShardHealth(int served, int withoutLeader, int diskFull, int stateFull) {}
+public record ShardHealth(int served, int withoutLeader, int diskFull, int stateFull, int permanentPercent) {}

@@ -17,6 +17,7 @@ import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.Slices;
@@ -122,6 +123,12 @@ public final class ShardSender {
      */
     public void send(ClientSession session, Request request, @Nullable PendingRequest pending) {
         int shard = shardOf(request.channel());
+        session.use().onUsed(shard);
+        if (session.shards().isLeaving(shard)) {
+            // The leader stores the rights of a batch before it reads the commands, so a ForgetSession in the same
+            // batch would delete the rights that are announced below.
+            stream(shard).flush();
+        }
         if (session.shards().register(shard)) {
             announceOnline(session, shard);
         } else if (session.shards().takeRefusal(shard)
@@ -218,6 +225,24 @@ public final class ShardSender {
         announceDeparture(session, shard, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
 
+    /** Tells the shard to forget a connected session that has nothing there. Does nothing until all nodes support that. */
+    public void leave(ClientSession session, int shard) {
+        if (stream(shard).knows(FormatVersion.FORGOTTEN_SESSIONS)) {
+            session.shards().onLeaving(shard);
+            session.use().onForgetting(shard);
+            // A shard refuses silently while it keeps a lock that the session has left. The next attempt has to wait.
+            session.use().onUsed(shard);
+            send(shard, new Command.ForgetSession(session.id(), session.epoch()));
+        }
+    }
+
+    /** Whether the session owns a lock in the shard, or has an unanswered request there. */
+    public boolean hasGrantOrRequest(ClientSession session, int shard) {
+        return session.grants().hasAnyIn(shard)
+                || session.requests().all().stream()
+                        .anyMatch(each -> shardOf(each.request().channel()) == shard);
+    }
+
     public void announceLogout(ClientSession session) {
         announceLogout(session, null);
     }
@@ -258,7 +283,9 @@ public final class ShardSender {
     public void announceRights(ClientSession session) {
         reads.forEach(ofShard -> ofShard.sendAllOf(session.id()));
         flush();
-        session.shards().registered().forEach(shard -> addRights(shard, session));
+        session.shards().registered().stream()
+                .filter(shard -> !session.shards().isLeaving(shard))
+                .forEach(shard -> addRights(shard, session));
         scheduleFlush();
     }
 
@@ -321,7 +348,11 @@ public final class ShardSender {
     public ShardHealth health(long nowMillis) {
         int served = bus.reachesQuorum() ? count(stream -> !stream.isDown(nowMillis)) : 0;
         return new ShardHealth(
-                served, unreachableCount(), count(ShardStream::isDiskFull), count(ShardStream::isStateFull));
+                served,
+                unreachableCount(),
+                count(ShardStream::isDiskFull),
+                count(ShardStream::isStateFull),
+                bus.shared().stateBudget().permanentPercent());
     }
 
     private int count(Predicate<ShardStream> condition) {

@@ -43,6 +43,8 @@ public sealed interface Command {
 
         void sessionLogout(SessionLogout command);
 
+        void forgetSession(ForgetSession command);
+
         void findSessions(FindSessions command);
 
         void readChannel(ReadChannel command);
@@ -191,6 +193,19 @@ public sealed interface Command {
         @Override
         public void accept(Visitor visitor) {
             visitor.sessionLogout(this);
+        }
+    }
+
+    /**
+     * A connected session has stopped using this shard, so the table can forget it with its cached replies. Ignored unless the session is
+     * online in this epoch, and has neither a lock nor a wait. The gateway announces the session again before its next request.
+     */
+    @Since(22)
+    record ForgetSession(String sessionId, long epoch) implements Command {
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.forgetSession(this);
         }
     }
 

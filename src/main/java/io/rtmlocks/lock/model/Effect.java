@@ -152,6 +152,10 @@ public sealed interface Effect {
     @Since(15)
     record SessionsFound(long search, List<String> sessionIds) implements Effect {}
 
+    /** The table has carried out a {@link Command.ForgetSession}. */
+    @Since(22)
+    record SessionForgotten(String gateway, String sessionId, long epoch) implements Effect {}
+
     /** The session has logged out, and has neither locks nor waits in this shard. */
     record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {}
 

@@ -214,6 +214,12 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return of(Kind.FAILED, Cause.STATE_FULL, reason);
     }
 
+    public static Rejection permanentStateFull() {
+        String reason = "permanent locks and storage have filled their part of the memory (limits.stateBytes): remove"
+                + " some, or use temporary locks; existing locks can still be acquired";
+        return of(Kind.FAILED, Cause.STATE_FULL, reason);
+    }
+
     public static Rejection shareFull() {
         String reason = "your locks, storage and sessions take all the memory that one user may have at present"
                 + " (limits.statePercentPerUser and limits.stateBytes): remove some first";

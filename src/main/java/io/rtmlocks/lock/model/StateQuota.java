@@ -18,6 +18,9 @@ import java.util.List;
  * @param journalBytesMax the table's share of the budget for journals; 0 if the quota was written in an earlier format
  * @param callRecordBytesMax the table's share of the budget for the outcomes of HTTP API calls ({@code CallRecords}); 0 in an earlier
  *     format
+ * @param unusedLockBytesMax the size beyond which the table removes unused temporary locks early. They count towards no other limit. 0 in
+ *     an earlier format, in which they count like all state
+ * @param permanentBytesMax the size of permanent locks and storage at which the table refuses more of them; 0 in an earlier format
  */
 public record StateQuota(
         long bytesMax,
@@ -26,12 +29,35 @@ public record StateQuota(
         long spareReplyBytesMax,
         long shardShareBytes,
         @Since(16) long journalBytesMax,
-        @Since(16) long callRecordBytesMax) {
+        @Since(16) long callRecordBytesMax,
+        @Since(22) long unusedLockBytesMax,
+        @Since(22) long permanentBytesMax) {
 
     /** The journals may take at most the state budget divided by this number, so that they never crowd out locks. */
     public static final int JOURNAL_DIVISOR = 4;
 
     private static final int EMPTY_CHANNELS_DIVISOR = 16;
+
+    /** A quota without separate limits for unused locks and for permanent state. */
+    public StateQuota(
+            long bytesMax,
+            long userBytesMax,
+            List<String> usersAtShare,
+            long spareReplyBytesMax,
+            long shardShareBytes,
+            long journalBytesMax,
+            long callRecordBytesMax) {
+        this(
+                bytesMax,
+                userBytesMax,
+                usersAtShare,
+                spareReplyBytesMax,
+                shardShareBytes,
+                journalBytesMax,
+                callRecordBytesMax,
+                0,
+                0);
+    }
 
     public long roomOfJournal() {
         return journalBytesMax == 0 ? shardShareBytes / JOURNAL_DIVISOR : journalBytesMax;

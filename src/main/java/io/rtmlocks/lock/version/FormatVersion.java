@@ -140,6 +140,12 @@ public final class FormatVersion {
     /** From this version on, a table records when each channel and lock was last used, and channels can expire. */
     public static final int LAST_USE = 22;
 
+    /** From this version on, a gateway has a shard forget a connected session that has stopped using it. */
+    public static final int FORGOTTEN_SESSIONS = 22;
+
+    /** From this version on, unused temporary locks make room for other state, and permanent state has a limit of its own. */
+    public static final int STATE_PARTS = 22;
+
     private FormatVersion() {}
 
     /**

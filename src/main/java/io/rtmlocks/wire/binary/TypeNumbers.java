@@ -51,6 +51,7 @@ final class TypeNumbers {
                     entry(71, JournalQuery.class),
                     entry(72, Command.WebhookSkipped.class),
                     entry(30, Command.FindSessions.class),
+                    entry(90, Command.ForgetSession.class),
                     entry(35, Command.ReadChannel.class),
                     entry(50, Command.QuotaChanged.class),
                     entry(55, Command.UserBlocked.class),
@@ -124,6 +125,7 @@ final class TypeNumbers {
                     entry(19, Effect.GrantChanged.class),
                     entry(70, Effect.HoldEnded.class),
                     entry(30, Effect.SessionsFound.class),
+                    entry(90, Effect.SessionForgotten.class),
                     entry(35, Effect.ChannelRead.class),
                     entry(80, Effect.ChannelRemoved.class)));
 

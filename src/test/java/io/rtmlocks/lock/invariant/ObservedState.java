@@ -607,6 +607,11 @@ public final class ObservedState {
         public void sessionsFound(Effect.SessionsFound effect) {}
 
         @Override
+        public void sessionForgotten(Effect.SessionForgotten effect) {
+            sessions.remove(effect.sessionId());
+        }
+
+        @Override
         public void offlineApplied(Effect.OfflineApplied effect) {}
 
         @Override

@@ -35,9 +35,7 @@ final class CallRules {
         here.online = true;
         long id = model.caller().requestId();
         Request request = client.request();
-        Rejection.Cause noRoom = oracle.requests.adds(request, here)
-                ? model.budget.refusalOf(RequestRules.authorOf(request, here))
-                : null;
+        Rejection.Cause noRoom = oracle.room.refusalOf(request, here);
         if (client.isReadOnly()) {
             action.run(here);
         } else if (finished != null ? finished.requestId() != id : known != null && known.callRequestId != id) {
@@ -74,7 +72,7 @@ final class CallRules {
         boolean frees = request instanceof Request.RevokeLock
                 || request instanceof Request.RemoveLock
                 || request instanceof Request.RemoveChannel;
-        return model.budget.hasRoomForKey(sender, frees);
+        return model.budget.hasRoomForKey(sender, frees, oracle.room.isFull());
     }
 
     private boolean isCallBlocked(Call call) {
@@ -175,7 +173,8 @@ final class CallRules {
         if (reply != null && reply.rejection() != null) {
             return 0;
         }
-        boolean isExtensionInFlood = reply instanceof Lease.View && !model.budget.hasRoomForKey(session.userId, true);
+        boolean isExtensionInFlood =
+                reply instanceof Lease.View && !model.budget.hasRoomForKey(session.userId, true, oracle.room.isFull());
         boolean hasKey = session.callRetentionMillis > 10_000;
         return hasKey && !isExtensionInFlood ? millis : 10_000;
     }

@@ -110,7 +110,7 @@ final class LockLifecycleRules {
     ModelLock createLock(ModelSession session, Request request, long ttl) {
         long removedToken = model.removedTokens.getOrDefault(request.channel(), 0L);
         boolean isNewChannel = !model.nonEmptyChannels.contains(request.channel());
-        if (isNewChannel && model.nonEmptyChannels.size() >= model.limits.channelsMax()) {
+        if (isNewChannel && !oracle.room.hasRoomForChannel()) {
             oracle.replies.reject(session, request, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_CHANNELS, null);
             return null;
         }
@@ -122,6 +122,7 @@ final class LockLifecycleRules {
         oracle.channels.markNonEmpty(request.channel());
         ModelLock lock = new ModelLock(request.channel(), request.lockName(), ttlSeconds(ttl));
         lock.lastToken = removedToken;
+        lock.creator = session.userId;
         model.locks.add(lock);
         return lock;
     }
@@ -134,7 +135,7 @@ final class LockLifecycleRules {
             return true;
         }
         boolean isNewChannel = !model.nonEmptyChannels.contains(command.channel());
-        if (isNewChannel && model.nonEmptyChannels.size() >= model.limits.channelsMax()) {
+        if (isNewChannel && !oracle.room.hasRoomForChannel()) {
             oracle.replies.reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_CHANNELS, null);
             return false;
         }
@@ -145,6 +146,7 @@ final class LockLifecycleRules {
         }
         oracle.channels.markNonEmpty(command.channel());
         model.locks.addAll(missing);
+        missing.forEach(lock -> lock.creator = session.userId);
         missing.forEach(lock -> oracle.events.publish(LockEvent.Type.SET, lock, null, session.userId, null, null));
         return true;
     }

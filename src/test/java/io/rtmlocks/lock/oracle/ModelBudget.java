@@ -3,7 +3,6 @@ package io.rtmlocks.lock.oracle;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Metadata;
-import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.StateQuota;
 import java.util.HashMap;
 import java.util.List;
@@ -45,26 +44,22 @@ final class ModelBudget {
     }
 
     /** @param usesMargin whether the call keeps or frees a lock */
-    boolean hasRoomForKey(String userId, boolean usesMargin) {
+    boolean hasRoomForKey(String userId, boolean usesMargin, boolean isFull) {
         if (!limitsCalls()) {
             return true;
         }
         long bytesMax = quota.callRecordBytesMax() + (usesMargin ? quota.callRecordBytesMax() / 8 : 0);
         long heaviest = callBytesByUser.values().stream().reduce(0L, Math::max);
         boolean isHeavy = heaviest > 0 && 8 * callBytesByUser.getOrDefault(userId, 0L) >= heaviest;
-        return callBytes <= bytesMax || (!isHeavy && bytes < quota.bytesMax());
+        return callBytes <= bytesMax || (!isHeavy && !isFull);
     }
 
-    /** @return why the user may add nothing, null if they may */
-    Rejection.@Nullable Cause refusalOf(String userId) {
-        if (quota == null) {
-            return null;
-        }
-        if (bytes >= quota.bytesMax()) {
-            return Rejection.Cause.STATE_FULL;
-        }
-        boolean isAtShare = quota.usersAtShare().contains(userId) || bytesByUser.get(userId) >= quota.userBytesMax();
-        return isAtShare ? Rejection.Cause.SHARE_FULL : null;
+    long bytes() {
+        return bytes;
+    }
+
+    long bytesOf(String userId) {
+        return bytesByUser.get(userId);
     }
 
     boolean hasTooMany(List<ChannelKey> emptyChannels) {

@@ -13,6 +13,7 @@ final class ModelLock {
     String name;
     int ttlSeconds;
 
+    String creator = "";
     boolean isTemporary;
     long maxHoldSeconds;
     long maxHolders;

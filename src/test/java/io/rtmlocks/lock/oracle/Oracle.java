@@ -29,6 +29,10 @@ public final class Oracle implements Command.Visitor {
     public interface Sizes {
         long channel(ChannelKey channel);
 
+        long lock(String name, String creator);
+
+        long deadline();
+
         long item(String key, String value, String author);
     }
 
@@ -46,6 +50,7 @@ public final class Oracle implements Command.Visitor {
     final ChannelRemovalRules removals;
     final ModerationRules moderation;
     final StorageRules storage;
+    final RoomRules room;
     final SessionRules sessions;
     final RequestRules requests;
     final CallRules calls;
@@ -73,6 +78,7 @@ public final class Oracle implements Command.Visitor {
         removals = new ChannelRemovalRules(this, model);
         moderation = new ModerationRules(this, model);
         storage = new StorageRules(this, model);
+        room = new RoomRules(this, model, sizes);
         sessions = new SessionRules(this, model);
         requests = new RequestRules(this, model);
         calls = new CallRules(this, model);
@@ -91,6 +97,7 @@ public final class Oracle implements Command.Visitor {
         List<ChannelKey> used = removals.usedBy(newCommand);
         model.command.accept(this);
         removals.markUsed(used);
+        room.removeExcess();
         settlement.settle();
         calls.endCalls();
         channels.evictEmptyChannels();
@@ -151,6 +158,11 @@ public final class Oracle implements Command.Visitor {
     @Override
     public void userBlocked(Command.UserBlocked command) {
         sessions.userBlocked(command);
+    }
+
+    @Override
+    public void forgetSession(Command.ForgetSession command) {
+        sessions.forgetSession(command);
     }
 
     @Override
@@ -236,6 +248,14 @@ public final class Oracle implements Command.Visitor {
     }
 
     // What is compared with the table between commands
+
+    public long unusedBytes() {
+        return room.unusedBytes();
+    }
+
+    public long permanentBytes() {
+        return room.permanentBytes();
+    }
 
     public long nextTimerMillis() {
         return model.nextTimerMillis();

@@ -64,9 +64,9 @@ final class RequestRules {
             oracle.replies.sendReply(session, id, cachedReply.stampedReply());
         } else if (cachedReply != null || (pending != null && !isRetry(request, pending))) {
             oracle.replies.sendReply(session, id, new StampedReply(model.moment.utcMillis(), reusedIdReply(request)));
-        } else if (model.budget.refusalOf(authorOf(request, session)) != null && adds(request, session)) {
+        } else if (oracle.room.refusalOf(request, session) != null) {
             oracle.replies.reject(
-                    session, request, Rejection.Kind.FAILED, model.budget.refusalOf(authorOf(request, session)), null);
+                    session, request, Rejection.Kind.FAILED, oracle.room.refusalOf(request, session), null);
         } else {
             ModelHolder own = model.findHolder(model.findLock(request.channel(), request.lockName()), session);
             if (own != null && request instanceof Request.ReleaseLock) {

@@ -299,6 +299,18 @@ final class SessionRules {
         }
     }
 
+    void forgetSession(Command.ForgetSession command) {
+        ModelSession session = model.findSession(command.sessionId());
+        if (session != null
+                && session.online
+                && session.epoch == command.epoch()
+                && model.holders.stream().noneMatch(holder -> holder.session == session)
+                && model.waitersOf(session).isEmpty()) {
+            removeSession(session);
+            model.effects.add(new Effect.SessionForgotten(session.gateway, session.id, session.epoch));
+        }
+    }
+
     void findSessions(Command.FindSessions command) {
         List<String> known = new ArrayList<>(command.sessionIds());
         known.removeIf(id -> model.findSession(id) == null);

@@ -33,7 +33,7 @@ final class StorageRules {
                                     command.guard().fencingToken(),
                                     command.guard().isShared());
             boolean isNewChannel = !model.nonEmptyChannels.contains(command.channel());
-            boolean hasRoom = !isNewChannel || model.nonEmptyChannels.size() < model.limits.channelsMax();
+            boolean hasRoom = !isNewChannel || oracle.room.hasRoomForChannel();
             Reply reply = model.storage.write(command, isGuardSatisfied, hasRoom, author, model.moment.utcMillis());
             oracle.replies.reply(session, command, reply);
             if (model.storage.wasChanged()) {

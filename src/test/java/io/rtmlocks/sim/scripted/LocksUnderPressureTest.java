@@ -77,7 +77,10 @@ class LocksUnderPressureTest {
                 cluster.fillDisk(node);
                 writeUntilRefused(number -> "one");
             }
-            case FULL_STATE -> writeUntilRefused(number -> "channel" + number);
+            case FULL_STATE -> {
+                writeUntilRefused(number -> "channel" + number);
+                acquireUntilRefused();
+            }
             case FULL_KEYS -> useKeysUntilRefused();
             case OVERLOADED_SHARD -> fillBacklog();
             case SPENT_ALLOWANCE -> {
@@ -97,6 +100,16 @@ class LocksUnderPressureTest {
                 return;
             }
         }
+    }
+
+    /** Fills the room that permanent state leaves. */
+    private void acquireUntilRefused() {
+        JsonObject reply;
+        int number = 0;
+        do {
+            TestClient owner = cluster.login(node, "owner" + number++);
+            reply = owner.call("acquireLock", "channel", "held" + number, "lockName", "l", "create", true);
+        } while (reply.getInteger("errorCode") == 0);
     }
 
     private void useKeysUntilRefused() {
