@@ -107,7 +107,7 @@ class LocksUnderPressureTest {
         JsonObject reply;
         int number = 0;
         do {
-            TestClient owner = cluster.login(node, "owner" + number++);
+            TestClient owner = cluster.login(node, "filler" + number++);
             reply = owner.call("acquireLock", "channel", "held" + number, "lockName", "l", "create", true);
         } while (reply.getInteger("errorCode") == 0);
     }
@@ -235,6 +235,7 @@ class LocksUnderPressureTest {
         JsonObject all = cluster.admin(node, HttpMethod.GET, "locks");
         return Frames.objectsOf(all, "locks").stream()
                 .filter(lock -> !lock.getString("owner").isEmpty())
+                .filter(lock -> !lock.getString("owner").startsWith("filler"))
                 .map(lock -> lock.getString("lockName"))
                 .toList();
     }
