@@ -142,6 +142,21 @@ function addEditor({ form, notify }) {
   return { element, isReadOnly: () => options.get("readOnly") };
 }
 
+test("removedChannel_makesTheFormReadOnly_untilTheUserTriesAgain", async (context) => {
+  const service = serviceIn(context);
+  const host = await service.login("host");
+  const page = openPage({ rtm: service.client("alice") });
+  await service.advance(500);
+  await host.removeChannel(LOCK.channel);
+  await service.advance(5000);
+  await assert.rejects(page.host.ticket());
+  assert.deepEqual([page.host.state, page.host.editable, (await host.lock.getLock(LOCK)).locks], ["error", false, []]);
+
+  await page.press("retry");
+  await service.advance(500);
+  assert.equal(page.host.state, "editing");
+});
+
 test("loadTheLatestVersion_worksWhileTheUserIsSignedOut", async (context) => {
   const service = serviceIn(context);
   const { host, press, loads } = openPage({ navigationType: "back_forward", attributes: { src: "/form" } });

@@ -204,8 +204,13 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     // Only a watcher (`owner` or `watchOwners`) makes the client connect. If just the app's own `subscribe` uses the channel, wait for the
     // next login.
     if (isEnded() || !(watchers.size || isLoggedIn())) return;
-    const finish = (/** @type {Promise<Reply>} */ request) =>
-      void request.then(() => sync(channel), (failure) => onFailure(channel, failure, isRestoring));
+    const askedWith = tokenNumber;
+    /** @param {RtmError} failure */
+    const onRefusal = (failure) => {
+      const concernsFormerToken = LACKS_RIGHT.includes(failure.errorCode) && askedWith < tokenNumber;
+      return concernsFormerToken ? sync(channel) : onFailure(channel, failure, isRestoring);
+    };
+    const finish = (/** @type {Promise<Reply>} */ request) => void request.then(() => sync(channel), onRefusal);
     if (!wanted && !hasLocksIn(ref)) return finish(unsubscribe(channel, false));
     if (!wanted) muted.add(channel);
     const options = wanted ?? NOTHING;

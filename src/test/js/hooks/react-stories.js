@@ -4,7 +4,7 @@ import { Activity, StrictMode, createElement as h, useEffect } from "react";
 import { flushSync } from "react-dom";
 import { createRoot, hydrateRoot } from "react-dom/client";
 import { renderToString } from "react-dom/server";
-import { useClient, useLock, useOnline, useOwner, useOwners, useViewers } from "rtm-locks/react";
+import { useClient, useLock, useOnline, useOwner, useOwners, useQueue, useViewers } from "rtm-locks/react";
 import { PAPER, assertEqual } from "./stories.js";
 
 const ROWS = 2000;
@@ -31,6 +31,19 @@ export async function strictMode_acquiresOnce_andReleasesAtUnmount(scene) {
 
   await render(scene, null);
   assertEqual(await scene.ownerOf(PAPER), "");
+}
+
+export async function useQueue_followsOwnersAndWaiters(scene) {
+  const Queue = () => {
+    const { status, owners, waiters } = useQueue(scene.alice, PAPER);
+    return [status, ...[owners, waiters].map((users) => users.map(({ userId }) => userId))].join("|");
+  };
+  const grant = await scene.bob.lock.acquireLock({ ...PAPER, create: true });
+  await render(scene, strict(h(Queue), h(Status, { rtm: scene.alice, options: PAPER })));
+  assertEqual(scene.text, "ready|bob|alicewaiting");
+  await scene.bob.lock.releaseLock(grant);
+  await scene.pass();
+  assertEqual(scene.text, "ready|alice|held");
 }
 
 export async function nullOptions_areTheOffSwitch(scene) {

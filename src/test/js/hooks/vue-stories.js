@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The composables follow the rules of Vue. Each export is a story; see `stories.js`. */
 import { KeepAlive, computed, createApp, effectScope, h, reactive, ref, watch } from "vue";
-import { useClient, useLock, useOnline, useOwner, useOwners, useViewers } from "rtm-locks/vue";
+import { useClient, useLock, useOnline, useOwner, useOwners, useQueue, useViewers } from "rtm-locks/vue";
 import { PAPER, assertEqual } from "./stories.js";
 
 const channel = "documents";
@@ -28,6 +28,20 @@ export async function plainArguments_showTheLock_itsOwnersAndViewers(scene) {
   await scene.service.disconnect("alice");
   await scene.pass();
   assertEqual(scene.text.endsWith("false"), true);
+}
+
+export async function useQueue_followsOwnersAndWaiters(scene) {
+  const { alice, bob } = scene;
+  const grant = await bob.lock.acquireLock({ ...PAPER, create: true });
+  await mount(scene, () => {
+    const queue = useQueue(alice, PAPER);
+    useLock(alice, PAPER);
+    return () => [queue.value.owners, queue.value.waiters].map((users) => users.map(({ userId }) => userId)).join("|");
+  });
+  assertEqual(scene.text, "bob|alice");
+  await bob.lock.releaseLock(grant);
+  await scene.pass();
+  assertEqual(scene.text, "alice|");
 }
 
 const followsTheId = (formOf) => async (scene) => {
