@@ -177,7 +177,7 @@ const MUTATIONS = [
   }],
   [RoomSimulation, ROOM_SEEDS, {
     aMutedSpeakerAsksAgain: [receiving(without("moderated")), "theHostDecides"],
-    aReloadedPageLetsItsSeatGo: [receiving(without("held")), "theHostDecides"],
+    aReloadedPageMissesItsSeat: [receiving(without("held")), "aPageKnowsItsPlace"],
     aRetryCreatesTheLock: [sending((frame) => ("create" in frame ? { ...frame, create: true } : frame)), "aClosedRoomStaysClosed"],
     theWholeQueueIsNotRead: [sending((frame) => ({ ...frame, whole: undefined, withQueue: true })), "theHostSeesEverybody"],
   }],
