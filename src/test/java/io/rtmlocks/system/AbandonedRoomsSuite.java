@@ -53,6 +53,7 @@ class AbandonedRoomsSuite {
                 "RTM_DATA_DIR", data.toString(),
                 "RTM_LIMITS_STATE_BYTES", String.valueOf(STATE_BYTES),
                 "RTM_EXPIRY_CHANNELS", "room-*=10s",
+                "RTM_LOCK_TTL_MAX_SECONDS", "10s",
                 "RTM_SESSION_REMEMBERED_MS", "20s",
                 "RTM_LIMITS_ANSWER_KEPT_MS", "10s");
         List<Sample> samples = new ArrayList<>();
