@@ -2552,17 +2552,19 @@ components:
     storage:
       summary: The current storage of a channel. It is sent only to subscribers with `withStorage`.
       description: >-
-        Both types of event contain the whole storage. The `publisher` of a SNAPSHOT is an empty string.
+        SNAPSHOT and UPDATE contain the whole storage. CHANGES, which needs `storageChanges`, has the written items in `metadata`. The
+        `publisher` of a SNAPSHOT is an empty string.
       payload:
         type: object
         required: [event, eventType, channel, channelType, majorRevision, metadata, publisher, timestamp]
         properties:
           event: {const: storage}
-          eventType: {enum: [SNAPSHOT, UPDATE]}
+          eventType: {enum: [SNAPSHOT, UPDATE, CHANGES]}
           channel: {$ref: "#/components/schemas/Name"}
           channelType: {$ref: "#/components/schemas/ChannelType"}
           majorRevision: {$ref: "#/components/schemas/Revision"}
           metadata: {$ref: "#/components/schemas/Items"}
+          removed: {type: array, items: {type: object, required: [key], properties: {key: {type: string}}}, description: Only in CHANGES.}
           publisher: {$ref: "#/components/schemas/UserIdOrNobody"}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
       examples:
@@ -2575,6 +2577,10 @@ components:
           payload: {event: storage, eventType: UPDATE, channel: room, channelType: MESSAGE, majorRevision: 1,
             metadata: {title: {value: Hamlet, revision: 1, updated: 1764100000000, authorUid: alice}, act: {value: "1",
             revision: 1, updated: 1764100000000, authorUid: alice}}, publisher: alice, timestamp: 1764100000000}
+        - name: storageChanges
+          summary: Sent after a removal, to a subscriber with `storageChanges`.
+          payload: {event: storage, eventType: CHANGES, channel: room, channelType: MESSAGE, majorRevision: 3, metadata: {},
+            removed: [{key: act}], publisher: alice, timestamp: 1764100000000}
     lockLost:
       summary: >-
         The session has lost a lock without releasing it. The event needs no subscription, and is sent before anybody learns of the next
@@ -3184,8 +3190,10 @@ x-scenarios:
       - alice gets updated
       - alice sends getMetadata
       - alice gets metadata
+      - bob asks {"id":3,"op":"subscribe","channel":"room","withStorage":true,"storageChanges":true}
       - alice sends removeKey
       - alice gets keyRemoved
+      - bob gets storageChanges
       - alice sends removeAllKeys
       - alice gets allKeysRemoved
       - alice sends {"id":9,"op":"setChannelMetadata","channel":"room","data":[{"key":"","value":"x"}]}

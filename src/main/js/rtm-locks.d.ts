@@ -783,7 +783,7 @@ export interface EventMap {
 
 /** Which events of a channel to receive. */
 export interface SubscribeOptions {
-  // generated from RequestFields: subscribe except compact
+  // generated from RequestFields: subscribe except compact storageChanges
   /** Whether to receive lock events. Defaults to `true`. */
   withLock?: boolean;
   /** Whether to receive storage events. Defaults to `false`. */

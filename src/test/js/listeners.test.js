@@ -70,6 +70,34 @@ test(
   }),
 );
 
+test(
+  "storageListener_getsTheWholeStorage_whileOnlyChangesAreSent",
+  inMemory(async ({ service, advance, bob }) => {
+    const [frames, seen] = [[], []];
+    const carol = await service.login("carol", { onFrame: (way, text) => frames.push(text) });
+    carol.addEventListener("storage", (event) => {
+      seen.push([event.eventType, Object.keys(event.metadata), "removed" in event]);
+      delete event.metadata.board;
+    });
+    const write = (key, value) => bob.storage.setChannelMetadata({ channel: "room", data: [{ key, value }] });
+    await write("board", "unchanged");
+    await carol.subscribe("room", { withStorage: true });
+    await write("__proto__", "1");
+    await write("shape", "2");
+    await bob.storage.removeChannelMetadata({ channel: "room", data: [{ key: "__proto__" }] });
+    await bob.storage.removeChannelMetadata({ channel: "room" });
+    await advance(0);
+    assert.deepEqual(seen, [
+      ["SNAPSHOT", ["board"], false],
+      ["UPDATE", ["board", "__proto__"], false],
+      ["UPDATE", ["board", "__proto__", "shape"], false],
+      ["UPDATE", ["board", "shape"], false],
+      ["UPDATE", [], false],
+    ]);
+    assert.equal(frames.filter((text) => text.includes("unchanged")).length, 1);
+  }),
+);
+
 // Subscriptions
 
 for (const isAwaited of [true, false])

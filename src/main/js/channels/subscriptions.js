@@ -23,7 +23,7 @@ import { ignore } from "../base/promises.js";
 import { backoffMs } from "../transport/requests.js";
 import { createChannelView } from "./channel-view.js";
 /** @import { GrantRef, Timer } from "../base/internal.js" */
-/** @import { ChannelRef, LockEvent, Reply, RtmError, SubscribeOptions } from "../rtm-locks.js" */
+/** @import { ChannelRef, LockEvent, Reply, RtmError, StorageEvent, SubscribeOptions } from "../rtm-locks.js" */
 /** @import { ChannelView, Self } from "./channel-view.js" */
 
 /**
@@ -40,6 +40,7 @@ import { createChannelView } from "./channel-view.js";
  * @property {Map<string | undefined, Set<Watcher>>} watchers by lock
  * @property {number} queueWatchers
  * @property {ChannelView} view
+ * @property {StorageEvent["metadata"]} [storage] as of the latest storage event
  * @property {string} [sent] the options that the service has on this connection
  * @property {RtmError} [error] why the subscription has failed
  * @property {boolean} [expectsSnapshot] a snapshot for the watchers is on its way
@@ -137,7 +138,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
   /** @param {Channel} channel @param {SubscribeOptions} options @param {() => void} [onLatest] runs unless an unsubscribe has followed */
   const subscribe = (channel, options, onLatest, mayLackRight = false) => {
     const { unsubscribes } = channel;
-    return send(channel, "subscribe", { compact: true, ...options }, () => {
+    return send(channel, "subscribe", { compact: true, ...options, ...(options.withStorage && { storageChanges: true }) }, () => {
       channel.sent = textOf(options);
       channel.error = undefined;
       channel.expectsSnapshot = options.withLock !== false;
@@ -284,6 +285,21 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       if (event.eventType === "SNAPSHOT") channel.expectsSnapshot = channel.isStale = false;
       if (channel.watchers.size || channel.view.locks()) channel.view.onEvent(event);
       return event.eventType !== "QUEUE" || !!channel.own?.withQueue;
+    },
+
+    /**
+     * @param {Omit<StorageEvent, "eventType"> & { eventType: string, removed?: { key: string }[] }} message
+     * @returns the event with the whole storage; none for the changes of a subscription whose snapshot the client has not kept
+     */
+    onStorageEvent({ removed, ...event }) {
+      const channel = channels.get(channelKeyOf(event));
+      if (removed) {
+        if (!channel?.storage) return undefined;
+        Object.assign(event, { eventType: "UPDATE", metadata: { ...channel.storage, ...event.metadata } });
+        for (const { key } of removed) delete event.metadata[key];
+      }
+      if (channel) channel.storage = event.metadata;
+      return event;
     },
 
     /** Updates the channel's watchers after this client has received or lost a grant. @param {GrantRef} grant */

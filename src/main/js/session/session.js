@@ -407,6 +407,9 @@ export function createSession(options, emit) {
       lifecycle.listenLast();
     } else if (message.event === "lock") {
       if (subscriptions.onLockEvent(message)) emit("lock", message);
+    } else if (message.event === "storage") {
+      const whole = subscriptions.onStorageEvent(message);
+      if (whole) emit("storage", whole);
     } else if (message.event) onEvent(message);
     else {
       inherited.onReply(message);

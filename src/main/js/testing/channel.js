@@ -71,6 +71,18 @@ export class Channel {
       if (session?.isOnline && session.subscriptions.get(this)?.[kind]) session.sendEvent(event, this);
   }
 
+  /** Sends the storage after a write, or what has changed. @param {string} publisher @param {string[]} formerKeys */
+  publishStorage(publisher, formerKeys) {
+    const whole = this.storageEvent("UPDATE", publisher);
+    const written = Object.entries(whole.metadata).filter(([, { revision }]) => revision === whole.majorRevision);
+    const removed = formerKeys.filter((key) => !this.storage.items.has(key)).map((key) => ({ key }));
+    const changes = this.storage.items.size ? { ...whole, eventType: "CHANGES", metadata: Object.fromEntries(written), removed } : whole;
+    for (const { session } of this.service.connections) {
+      const options = session?.isOnline ? session.subscriptions.get(this) : undefined;
+      if (options?.withStorage) session?.sendEvent(options.storageChanges ? changes : whole, this);
+    }
+  }
+
   views(withQueue = false, isWhole = false) {
     const deadlocked = withQueue || isWhole ? new WaitGraph(this).deadlocked() : undefined;
     return [...this.locks.values()].map((lock) => lock.view(deadlocked, isWhole));

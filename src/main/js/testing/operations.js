@@ -25,9 +25,10 @@ const writeStorage = (session, request, channel) => {
 const write = (channel, request, userId, reply) => {
   const { storage, service } = channel;
   const revisionBefore = storage.majorRevision;
+  const keysBefore = [...storage.items.keys()];
   const metadata = storage.write(request, { userId, now: service.now, bytesMax: service.settings["limits.metadataBytes"] });
   reply({ ...storage.view(), metadata });
-  if (storage.majorRevision !== revisionBefore) channel.publish("withStorage", channel.storageEvent("UPDATE", userId));
+  if (storage.majorRevision !== revisionBefore) channel.publishStorage(userId, keysBefore);
 };
 
 /** @param {Lock} lock @param {Session} session @param {() => void} [reply] runs after the owners are told */

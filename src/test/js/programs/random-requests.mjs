@@ -136,6 +136,7 @@ const VALUES = {
   withStorage: flag,
   afterAcquire: flag,
   compact: flag,
+  storageChanges: flag,
   withWaiters: flag,
 };
 
@@ -155,7 +156,7 @@ const OPERATIONS = {
   renewToken: { options: ["token"] },
   ping: {},
   heartbeat: { needs: ["n"], options: ["visible"] },
-  subscribe: ofChannel([], ["withLock", "withStorage", "withQueue", "compact"]),
+  subscribe: ofChannel([], ["withLock", "withStorage", "withQueue", "compact", "storageChanges"]),
   unsubscribe: ofChannel([], []),
   setLock: ofChannel(["lockName", "ifExists"], ["ttl", "maxHoldSeconds", "maxHolders", "renewable", "temporary", "moderated"]),
   acquireLock: ofLocks("retry", "timeoutMs", "withPosition", "withWaiters", "create", "ttl", "maxHoldSeconds", "keepSeconds",

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -34,6 +35,9 @@ final class ChannelListeners {
     /** The channels whose listeners were told that the subscription has ended. */
     private final Set<LockRef> ended = new LinkedHashSet<>();
 
+    /** The latest storage event of each channel that has listeners. The service sends only what has changed since. */
+    private final Map<LockRef, Frame> storages = new HashMap<>();
+
     ChannelListeners(SessionLocks locks) {
         this.locks = locks;
         this.requests = locks.requests();
@@ -65,6 +69,7 @@ final class ChannelListeners {
         if (listeners != null && listeners.remove(listener)) {
             if (listeners.isEmpty()) {
                 channels.remove(channel);
+                storages.remove(channel);
                 ended.remove(channel);
             }
             narrow(channel);
@@ -143,11 +148,38 @@ final class ChannelListeners {
         for (EventKind kind : EventKind.values()) {
             fields.put(kind.option(), wanted.contains(kind));
         }
+        if (wanted.contains(EventKind.STORAGE)) {
+            fields.put("storageChanges", true);
+        }
         return fields;
     }
 
     void onEvent(Frame event) {
         LockRef channel = LockRef.of(event).ofChannel();
+        if (!event.text("event").equals("storage")) {
+            tell(channel, event);
+        } else if (channels.containsKey(channel)) {
+            // Changes without a copy are from a subscription that is ending, or being replaced by one that starts with a snapshot.
+            Frame whole = event.text("eventType").equals("CHANGES")
+                    ? storages.computeIfPresent(channel, (key, former) -> update(former, event))
+                    : storages.merge(channel, event, (former, latest) -> latest);
+            if (whole != null) {
+                tell(channel, whole);
+            }
+        }
+    }
+
+    private static Frame update(Frame former, Frame changes) {
+        Map<String, Object> items = new LinkedHashMap<>(former.object("metadata").fields());
+        items.putAll(changes.object("metadata").fields());
+        changes.objects("removed").forEach(item -> items.remove(item.text("key")));
+        Map<String, Object> fields = new LinkedHashMap<>(changes.fields());
+        fields.remove("removed");
+        fields.putAll(Map.of("eventType", "UPDATE", "metadata", items));
+        return new Frame(fields);
+    }
+
+    private void tell(LockRef channel, Frame event) {
         boolean isForAll = event.text("event").equals("session");
         for (Listener listener : List.copyOf(channels.getOrDefault(channel, List.of()))) {
             if (isForAll || listener.kinds.contains(EventKind.of(event))) {

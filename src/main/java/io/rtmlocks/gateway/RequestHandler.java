@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
@@ -67,13 +68,13 @@ record RequestHandler(
         if (acquire == null) {
             PendingRequest pending = begin(connection, session, id, request, cost);
             countUntilReply(session, pending, frameLength);
-            send(session, pending, frame.isCompact());
+            send(session, pending, frame.eventForm());
             return true;
         }
         acquire.setFollower(() -> {
             boolean isServed = session.isConnectedBy(connection.socket()) && !session.isEnding();
             if (isServed && session.requests().get(id) == null) {
-                send(session, begin(connection, session, id, request, cost), false);
+                send(session, begin(connection, session, id, request, cost), frame.eventForm());
             }
         });
         return true;
@@ -88,8 +89,8 @@ record RequestHandler(
         return pending;
     }
 
-    private void send(ClientSession session, PendingRequest pending, boolean isCompact) {
-        if (!subscriptions.takesRequest(session, pending, isCompact)) {
+    private void send(ClientSession session, PendingRequest pending, EventForm form) {
+        if (!subscriptions.takesRequest(session, pending, form)) {
             shardSender.send(session, pending);
         }
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.Operation;
+import java.util.Set;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockView;
@@ -217,6 +219,7 @@ final class Channel {
      */
     boolean write(Request.WriteMetadata request, String author, Session caller, ApplyContext context) {
         long previousRevision = metadata.majorRevision();
+        Set<String> previousKeys = metadata.items().keySet();
         Reply reply = metadata.write(request, author, context.moment.utcMillis(), context.limits.metadataBytesMax());
         Rejection rejection = reply.rejection();
         if (rejection != null) {
@@ -226,7 +229,11 @@ final class Channel {
         context.reply(caller, reply);
         if (metadata.majorRevision() != previousRevision) {
             context.channels.update(this, context.limits);
-            context.effects.add(new Effect.StorageEventPublished(storageEvent(false, author, context)));
+            List<String> removedKeys = request.operation() == Operation.REMOVE_METADATA
+                    ? previousKeys.stream().filter(each -> !metadata.items().containsKey(each)).toList()
+                    : List.of();
+            context.effects.add(new Effect.StorageEventPublished(new StorageEvent(
+                    false, key, metadata.majorRevision(), metadata.items(), author, context.moment.utcMillis(), removedKeys)));
         }
         return true;
     }
@@ -291,13 +298,12 @@ final class Channel {
                 requestId,
                 seq,
                 kinds.withLock() ? lockViews(locks.values(), viewer, false, nowMillis) : null,
-                kinds.withStorage() ? storageEvent(true, "", context) : null,
+                kinds.withStorage() ? storageSnapshot(context) : null,
                 kinds.withQueue() ? queueViews(withEmptyQueues, nowMillis) : null,
                 context.moment.utcMillis());
     }
 
-    StorageEvent storageEvent(boolean isSnapshot, String publisher, ApplyContext context) {
-        return new StorageEvent(
-                isSnapshot, key, metadata.majorRevision(), metadata.items(), publisher, context.moment.utcMillis());
+    StorageEvent storageSnapshot(ApplyContext context) {
+        return new StorageEvent(true, key, metadata.majorRevision(), metadata.items(), "", context.moment.utcMillis(), List.of());
     }
 }

@@ -114,6 +114,9 @@ public final class RequestFields {
                     + " [packed snapshots and batches](protocol/channels.md#compact-events) instead of ordinary"
                     + " frames.");
 
+    static final Field STORAGE_CHANGES = flag("storageChanges", false)
+            .means("Whether a [storage event](protocol/channels.md#storage-events) may list only what has changed.");
+
     // Locks and their settings
 
     public static final Field LOCK_NAME =
@@ -382,7 +385,7 @@ public final class RequestFields {
             case LOGOUT, PING -> List.of();
             case RENEW_TOKEN -> List.of(TOKEN);
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);
-            case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT);
+            case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT, STORAGE_CHANGES);
             case UNSUBSCRIBE, GET_METADATA, REMOVE_CHANNEL -> inChannel();
             case SET_LOCK ->
                 inChannel(

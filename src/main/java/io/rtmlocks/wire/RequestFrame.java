@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import static io.rtmlocks.wire.RequestFields.STORAGE_CHANGES;
 import static io.rtmlocks.wire.RequestFields.ACQUIRE_ID;
 import static io.rtmlocks.wire.RequestFields.ANNOUNCES_LEAVE;
 import static io.rtmlocks.wire.RequestFields.ATTEMPT;
@@ -211,9 +212,9 @@ public final class RequestFrame {
         return RequestFields.channelOf(fields.check(OF_CHANNEL));
     }
 
-    /** Whether a subscribe request asks for compact events. Call {@link #toRequest} first, which checks the field. */
-    public boolean isCompact() {
-        return fields.flag(COMPACT);
+    /** How a subscribe request wants its events. Call {@link #toRequest} first, which checks the fields. */
+    public EventForm eventForm() {
+        return new EventForm(fields.flag(COMPACT), fields.flag(STORAGE_CHANGES) && fields.flag(WITH_STORAGE));
     }
 
     /** Whether this is a request for a ticket that waits for an acquire. Call {@link #toRequest} first, which checks the field. */

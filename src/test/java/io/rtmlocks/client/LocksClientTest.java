@@ -136,6 +136,24 @@ class LocksClientTest {
         assertThat(bob.storage("c").read()).isEqualTo(Map.of("title", "Hamlet \"\\ ü 😀\n"));
     }
 
+    @Test
+    void storageListener_getsTheWholeStorage_afterEachChange() throws Exception {
+        ChannelStorage storage = alice.storage("c");
+        storage.write(Map.of("board", "b"));
+        BlockingQueue<Frame> events = new LinkedBlockingQueue<>();
+        bob.subscribe("c", EnumSet.of(EventKind.STORAGE), events::add);
+        assertThat(take(events).text("eventType")).isEqualTo("SNAPSHOT");
+
+        storage.write(Map.of("shape", "s", "note", "n"));
+        Frame written = take(events);
+        assertThat(written.text("eventType")).isEqualTo("UPDATE");
+        assertThat(written.object("metadata").fields()).containsOnlyKeys("board", "shape", "note");
+        storage.remove(List.of("shape"));
+        Frame removed = take(events);
+        assertThat(removed.object("metadata").fields()).containsOnlyKeys("board", "note");
+        assertThat(removed.object("metadata").object("board").text("value")).isEqualTo("b");
+    }
+
     /** To end the subscription alone would let the ttl of the lock run. */
     @Test
     void closedSubscription_leavesTheLocksOfTheChannelAlone() throws Exception {

@@ -33,7 +33,7 @@ class EffectRouterTest {
     private static final Effect LOCK_LOST = new Effect.LockLost(
             "g0", "s", new Effect.Loss(CHANNEL, "l", 1, LockEvent.Cause.REVOKED, 1, null, 0, false));
     private static final Effect STORAGE_EVENT =
-            new Effect.StorageEventPublished(new StorageEvent(false, CHANNEL, 1, Map.of(), "u", 1));
+            new Effect.StorageEventPublished(new StorageEvent(false, CHANNEL, 1, Map.of(), "u", 1, List.of()));
 
     private final LockTable table = new LockTable(TableLimits.STANDARD);
     private final List<String> sentGateways = new ArrayList<>();

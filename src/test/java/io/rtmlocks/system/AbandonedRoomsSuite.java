@@ -35,7 +35,7 @@ class AbandonedRoomsSuite {
     private static final int SAMPLES_PER_ROUND = 4;
 
     /** The storage of one room. The budget counts at least five bytes for each character. */
-    private static final String BOARD = "x".repeat(8_000);
+    private static final String BOARD = "x".repeat(16_000);
 
     private static final int ROOMS_PER_ROUND = (int) (STATE_BYTES / (5 * BOARD.length())) + 1;
 
@@ -78,12 +78,14 @@ class AbandonedRoomsSuite {
     /** Every tenth page vanishes while it holds its lock. */
     private static void useAndAbandon(TestClient teacher, int room) {
         String channel = "room-" + room;
-        teacher.callSuccessfully("subscribe", "channel", channel, "withStorage", true);
-        teacher.callSuccessfully("setLock", "channel", channel, "lockName", "stage", "moderated", true);
-        teacher.callSuccessfully("setLock", "channel", channel, "lockName", "board");
-        teacher.callSuccessfully("acquireLock", "channel", channel, "lockName", "board");
         JsonArray items = JsonArray.of(JsonObject.of("key", "board", "value", BOARD));
-        teacher.callSuccessfully("setChannelMetadata", "channel", channel, "data", items);
+        List<Long> ids = List.of(
+                teacher.send("setLock", "channel", channel, "lockName", "stage", "moderated", true),
+                teacher.send("setLock", "channel", channel, "lockName", "board"),
+                teacher.send("acquireLock", "channel", channel, "lockName", "board"),
+                teacher.send("setChannelMetadata", "channel", channel, "data", items),
+                teacher.send("subscribe", "channel", channel));
+        assertThat(ids).map(teacher::reply).allMatch(reply -> reply.getInteger("errorCode") == 0);
         if (room % 10 == 0) {
             teacher.disconnect();
         } else {

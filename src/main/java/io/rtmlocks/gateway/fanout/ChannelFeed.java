@@ -151,14 +151,23 @@ public final class ChannelFeed {
      * @return the units of work that this gateway charges the event's publisher
      */
     int onEvent(Effect.Published event, long committedNanos) {
-        if (event instanceof StorageEvent storage) {
-            subscribers.forEach(subscriber -> subscriber.onStorageChanged(storage));
-        }
         String text = FrameWriter.event(event);
-        for (FanOut fanOut : fanOuts.values()) {
-            fanOut.publish(event, text, committedNanos);
+        if (event instanceof StorageEvent storage) {
+            onStorageEvent(storage, text, committedNanos);
+        } else {
+            fanOuts.values().forEach(fanOut -> fanOut.publish(event, text, committedNanos));
         }
         return services.nodeFeeds.costAt(this, event, text.length());
+    }
+
+    private void onStorageEvent(StorageEvent whole, String wholeText, long committedNanos) {
+        subscribers.forEach(subscriber -> subscriber.onStorageChanged(whole));
+        Effect.Published changes = whole.asChanges();
+        String changesText = FrameWriter.event(changes);
+        fanOuts.forEach((options, fanOut) -> {
+            boolean withChanges = options.form().withChanges();
+            fanOut.publish(withChanges ? changes : whole, withChanges ? changesText : wholeText, committedNanos);
+        });
     }
 
     // Snapshots

@@ -146,7 +146,7 @@ final class FanOut implements FanOutScheduler.Job {
     }
 
     private boolean isPacking() {
-        return options.isCompact() && feed.isLarge();
+        return options.form().isCompact() && feed.isLarge();
     }
 
     private void finishRound(Round finished) {
@@ -158,7 +158,7 @@ final class FanOut implements FanOutScheduler.Job {
             return;
         }
         dropSentBatches();
-        if (options.isCompact() && cursors.size() >= services.limits().pausesFrom()) {
+        if (options.form().isCompact() && cursors.size() >= services.limits().pausesFrom()) {
             services.scheduler().pause(finished.startNanos, this::allowNextRound);
         } else {
             allowNextRound();

@@ -64,7 +64,7 @@ final class SnapshotFrames implements AutoCloseable {
 
     private TextFrame encode(Form form) {
         List<String> frames = new ArrayList<>();
-        boolean isPacked = mayPack && form.options.isCompact();
+        boolean isPacked = mayPack && form.options.form().isCompact();
         if (form.options.includes(EventKind.LOCK)) {
             List<LockView> locks = Objects.requireNonNull(snapshot.locks());
             frames.add(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
@@ -55,7 +56,7 @@ final class Subscriber {
     }
 
     /** What a client has asked for. */
-    record Options(Request.Subscribe kinds, boolean isCompact) {
+    record Options(Request.Subscribe kinds, EventForm form) {
 
         boolean includes(EventKind kind) {
             return switch (kind) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
@@ -48,11 +49,11 @@ public final class Subscriptions {
     private final GatewayMeters meters;
     private final TimerWheel timers;
 
-    /** @param isCompact the {@code compact} option of a request to subscribe. Only the gateway needs it, so it is not sent to the shard */
-    private record Submitted(PendingRequest pending, boolean isCompact) {
+    /** @param form applies only to a request to subscribe */
+    private record Submitted(PendingRequest pending, EventForm form) {
 
         Subscriber.Options options() {
-            return new Subscriber.Options((Request.Subscribe) pending.request(), isCompact);
+            return new Subscriber.Options((Request.Subscribe) pending.request(), form);
         }
 
         boolean is(Operation operation) {
@@ -109,7 +110,7 @@ public final class Subscriptions {
      *
      * @return false for any other request, which the caller sends to its shard
      */
-    public boolean takesRequest(ClientSession session, PendingRequest pending, boolean isCompact) {
+    public boolean takesRequest(ClientSession session, PendingRequest pending, EventForm form) {
         Request request = pending.request();
         Subscription subscription = channelsOf(session).get(request.channel());
         boolean mustWait =
@@ -117,7 +118,7 @@ public final class Subscriptions {
         if (!mustWait && !changesSubscription(request)) {
             return false;
         }
-        Submitted submitted = new Submitted(pending, isCompact);
+        Submitted submitted = new Submitted(pending, form);
         pending.withhold();
         if (subscription != null && mustWait) {
             subscription.heldBack.put(pending.id(), submitted);
@@ -229,7 +230,7 @@ public final class Subscriptions {
     private void submitOrDrop(ClientSession session, Submitted next) {
         if (!session.isConnected()) {
             session.requests().fail(next.pending);
-        } else if (!takesRequest(session, next.pending, next.isCompact)) {
+        } else if (!takesRequest(session, next.pending, next.form)) {
             send(session, next.pending, next.pending.request());
         }
     }

@@ -28,6 +28,7 @@ final class ModelStorage {
     private final Map<ChannelKey, Long> revisions = new LinkedHashMap<>();
     private long highestEvictedRevision;
     private boolean wasChanged;
+    private List<String> removedKeys = List.of();
 
     ModelStorage(TableLimits limits) {
         this.limits = limits;
@@ -65,6 +66,10 @@ final class ModelStorage {
             return rejectedReply(command, new Rejection(Rejection.Kind.METADATA_TOO_LARGE, "", null));
         }
         wasChanged = !newRevisions.isEmpty() || entries.size() != previousEntries.size();
+        removedKeys = previousEntries.stream()
+                .filter(entry -> entry.channel.equals(channel) && !items(channel).containsKey(entry.key))
+                .map(Entry::key)
+                .toList();
         if (wasChanged) {
             revisions.put(channel, revision);
         }
@@ -184,6 +189,6 @@ final class ModelStorage {
     }
 
     StorageEvent event(ChannelKey channel, boolean isSnapshot, String publisher, long utcMillis) {
-        return new StorageEvent(isSnapshot, channel, revision(channel), items(channel), publisher, utcMillis);
+        return new StorageEvent(isSnapshot, channel, revision(channel), items(channel), publisher, utcMillis, isSnapshot ? List.of() : removedKeys);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.client;
 
+import io.vertx.core.json.JsonArray;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.invariant.InvariantViolation;
@@ -21,6 +22,7 @@ public final class ClientObservations {
     private final Set<HeldLocks.Grant> lostGrants = new HashSet<>();
     private final Map<ChannelKey, Long> lastSeqs = new HashMap<>();
     private final Map<ChannelKey, Long> lastRevisions = new HashMap<>();
+    private final Map<ChannelKey, JsonObject> storages = new HashMap<>();
 
     ClientObservations(Simulation simulation, Client client) {
         this.simulation = simulation;
@@ -116,6 +118,18 @@ public final class ClientObservations {
             throw new InvariantViolation(
                     "StorageInOrder", client.name() + " heard after " + previousRevision + ": " + text);
         }
+        boolean isWhole = !event.getString("eventType").equals("CHANGES");
+        JsonObject copy = (isWhole ? new JsonObject() : storages.get(channel)).mergeIn(event.getJsonObject("metadata"));
+        event.getJsonArray("removed", new JsonArray()).forEach(item -> copy.remove(((JsonObject) item).getString("key")));
+        storages.put(channel, copy);
+    }
+
+    /** The revision of each item, in the copy of the storage that the client keeps. */
+    public Map<String, Long> itemRevisions(ChannelKey channel) {
+        Map<String, Long> revisions = new HashMap<>();
+        JsonObject copy = storages.getOrDefault(channel, new JsonObject());
+        copy.fieldNames().forEach(key -> revisions.put(key, copy.getJsonObject(key).getLong("revision")));
+        return revisions;
     }
 
     /** @return -1 for none */

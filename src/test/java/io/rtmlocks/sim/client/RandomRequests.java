@@ -218,6 +218,7 @@ final class RandomRequests {
                 .maybe(80, "withStorage", () -> true)
                 .maybe(70, "withQueue", random::nextBoolean)
                 .maybe(70, "compact", random::nextBoolean)
+                .maybe(70, "storageChanges", random::nextBoolean)
                 .frame;
     }
 

@@ -243,7 +243,14 @@ final class EventInvariants {
                         .mapToLong(Snapshot.ChannelState::majorRevision)
                         .findAny()
                         .orElse(0);
+                Map<String, Long> itemRevisions = new HashMap<>();
+                simulation.historyOf(channel).snapshot().channels().stream()
+                        .filter(each -> each.key().equals(channel))
+                        .forEach(each -> each.items().forEach((key, item) -> itemRevisions.put(key, item.revision().revision())));
                 for (Client client : simulation.clients()) {
+                    if (!client.observations().itemRevisions(channel).equals(itemRevisions)) {
+                        fail("%s has %s in place of %s", client.name(), client.observations().itemRevisions(channel), itemRevisions);
+                    }
                     if (client.observations().lastRevision(channel) != lastRevision) {
                         fail(
                                 "%s saw %d of %d",
