@@ -947,6 +947,7 @@ components:
           withQueue: {type: boolean, default: false, description: "Whether to receive `QUEUE` events, which list the waiters."}
           compact: {type: boolean, default: false,
             description: "Whether a large channel may send packed snapshots and batches instead of ordinary frames."}
+          storageChanges: {type: boolean, default: false, description: "Whether a storage event may list only what has changed."}
         # end of generated part
       examples:
         - name: subscribe

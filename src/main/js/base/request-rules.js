@@ -247,6 +247,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("withStorage", flag, false),
     optional("withQueue", flag, false),
     optional("compact", flag, false),
+    optional("storageChanges", flag, false),
   ],
   unsubscribe: [
     optional("channelType", channelType, "MESSAGE"),

@@ -370,37 +370,13 @@ public final class RequestFields {
 
     private static List<Check> define(Operation operation) {
         return switch (operation) {
-            case LOGIN ->
-                List.of(
-                        USER_ID,
-                        TOKEN,
-                        RESUME_TOKEN,
-                        SESSION_KEY,
-                        ATTEMPT,
-                        RELOAD_MS,
-                        ANNOUNCES_LEAVE,
-                        WITH_HELD,
-                        FEWER_PINGS,
-                        URGENT);
+            case LOGIN -> login();
             case LOGOUT, PING -> List.of();
             case RENEW_TOKEN -> List.of(TOKEN);
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);
             case SUBSCRIBE -> inChannel(WITH_LOCK, WITH_STORAGE, WITH_QUEUE_EVENTS, COMPACT, STORAGE_CHANGES);
             case UNSUBSCRIBE, GET_METADATA, REMOVE_CHANNEL -> inChannel();
-            case SET_LOCK ->
-                inChannel(
-                        LOCK_NAME,
-                        TTL,
-                        IF_EXISTS,
-                        LOCK_MAX_HOLD_SECONDS,
-                        MAX_HOLDERS,
-                        RENEWABLE,
-                        TEMPORARY,
-                        MODERATED,
-                        refuse(
-                                "'moderated' and 'temporary' cannot be used together",
-                                set(MODERATED.byDefault(false)),
-                                set(TEMPORARY)));
+            case SET_LOCK -> setLock();
             case ACQUIRE_LOCK -> acquire();
             case CANCEL_ACQUIRE -> inChannel(LOCK_NAME, ACQUIRE_ID);
             case CHANGE_WAIT -> inChannel(LOCK_NAME, ACQUIRE_ID, PROMOTION);
@@ -444,6 +420,36 @@ public final class RequestFields {
             case SET_METADATA, UPDATE_METADATA -> write(DATA);
             case REMOVE_METADATA -> write(REMOVED_DATA);
         };
+    }
+
+    private static List<Check> login() {
+        return List.of(
+                        USER_ID,
+                        TOKEN,
+                        RESUME_TOKEN,
+                        SESSION_KEY,
+                        ATTEMPT,
+                        RELOAD_MS,
+                        ANNOUNCES_LEAVE,
+                        WITH_HELD,
+                        FEWER_PINGS,
+                        URGENT);
+    }
+
+    private static List<Check> setLock() {
+        return inChannel(
+                        LOCK_NAME,
+                        TTL,
+                        IF_EXISTS,
+                        LOCK_MAX_HOLD_SECONDS,
+                        MAX_HOLDERS,
+                        RENEWABLE,
+                        TEMPORARY,
+                        MODERATED,
+                        refuse(
+                                "'moderated' and 'temporary' cannot be used together",
+                                set(MODERATED.byDefault(false)),
+                                set(TEMPORARY)));
     }
 
     private static List<Check> acquire() {

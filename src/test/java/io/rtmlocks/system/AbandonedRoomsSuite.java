@@ -3,6 +3,8 @@ package io.rtmlocks.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RealTime;
+import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.ops.Scrape;
@@ -40,7 +42,7 @@ class AbandonedRoomsSuite {
     private static final int ROOMS_PER_ROUND = (int) (STATE_BYTES / (5 * BOARD.length())) + 1;
 
     /** A round lasts three times as long as an abandoned room. */
-    private static final long ROOM_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(40) / ROOMS_PER_ROUND;
+    private static final long ROOM_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(40) / ROOMS_PER_ROUND;
 
     private record Sample(long heapBytes, long threads, long folderBytes) {}
 
@@ -59,9 +61,9 @@ class AbandonedRoomsSuite {
         List<Sample> samples = new ArrayList<>();
         try (ProcessCluster node = new ProcessCluster(1, directory, settings)) {
             for (int room = 1; room <= ROUNDS * ROOMS_PER_ROUND; room++) {
-                long startNanos = System.nanoTime();
+                Stopwatch stopwatch = new Stopwatch();
                 useAndAbandon(node.login(0, "teacher-" + room), room);
-                TimeUnit.NANOSECONDS.sleep(startNanos + ROOM_INTERVAL_NANOS - System.nanoTime());
+                RealTime.sleepMillis(Math.max(0, ROOM_INTERVAL_MILLIS - stopwatch.elapsedMillis()));
                 if (room % (ROOMS_PER_ROUND / SAMPLES_PER_ROUND) == 0) {
                     long threads = (long) Scrape.of(node.managementPort(0)).value("jvm_threads_live_threads");
                     samples.add(new Sample(node.liveHeapBytes(0), threads, bytesIn(data)));
