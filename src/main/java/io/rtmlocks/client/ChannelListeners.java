@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.util.HashMap;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -159,7 +159,8 @@ final class ChannelListeners {
         if (!event.text("event").equals("storage")) {
             tell(channel, event);
         } else if (channels.containsKey(channel)) {
-            // Changes without a copy are from a subscription that is ending, or being replaced by one that starts with a snapshot.
+            // Changes without a copy are from a subscription that is ending, or being replaced by one that starts with
+            // a snapshot.
             Frame whole = event.text("eventType").equals("CHANGES")
                     ? storages.computeIfPresent(channel, (key, former) -> update(former, event))
                     : storages.merge(channel, event, (former, latest) -> latest);
@@ -170,7 +171,8 @@ final class ChannelListeners {
     }
 
     private static Frame update(Frame former, Frame changes) {
-        Map<String, Object> items = new LinkedHashMap<>(former.object("metadata").fields());
+        Map<String, Object> items =
+                new LinkedHashMap<>(former.object("metadata").fields());
         items.putAll(changes.object("metadata").fields());
         changes.objects("removed").forEach(item -> items.remove(item.text("key")));
         Map<String, Object> fields = new LinkedHashMap<>(changes.fields());

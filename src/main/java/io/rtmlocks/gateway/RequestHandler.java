@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
@@ -26,6 +25,7 @@ import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.RequestFrame;
 import java.util.Objects;

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.model.Operation;
-import java.util.Set;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Profile;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Rejection;
@@ -22,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -230,10 +230,18 @@ final class Channel {
         if (metadata.majorRevision() != previousRevision) {
             context.channels.update(this, context.limits);
             List<String> removedKeys = request.operation() == Operation.REMOVE_METADATA
-                    ? previousKeys.stream().filter(each -> !metadata.items().containsKey(each)).toList()
+                    ? previousKeys.stream()
+                            .filter(each -> !metadata.items().containsKey(each))
+                            .toList()
                     : List.of();
             context.effects.add(new Effect.StorageEventPublished(new StorageEvent(
-                    false, key, metadata.majorRevision(), metadata.items(), author, context.moment.utcMillis(), removedKeys)));
+                    false,
+                    key,
+                    metadata.majorRevision(),
+                    metadata.items(),
+                    author,
+                    context.moment.utcMillis(),
+                    removedKeys)));
         }
         return true;
     }
@@ -304,6 +312,7 @@ final class Channel {
     }
 
     StorageEvent storageSnapshot(ApplyContext context) {
-        return new StorageEvent(true, key, metadata.majorRevision(), metadata.items(), "", context.moment.utcMillis(), List.of());
+        return new StorageEvent(
+                true, key, metadata.majorRevision(), metadata.items(), "", context.moment.utcMillis(), List.of());
     }
 }

@@ -56,8 +56,7 @@ final class ChannelRemoval {
 
         channel.metadata.clear();
         channel.seq = context.rules.nextSeq(channel.seq);
-        context.effects.add(
-                new Effect.ChannelRemoved(channel.key, channel.seq, channel.storageSnapshot(context)));
+        context.effects.add(new Effect.ChannelRemoved(channel.key, channel.seq, channel.storageSnapshot(context)));
         context.channels.update(channel, context.limits);
     }
 }

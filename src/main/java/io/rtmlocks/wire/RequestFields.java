@@ -424,32 +424,32 @@ public final class RequestFields {
 
     private static List<Check> login() {
         return List.of(
-                        USER_ID,
-                        TOKEN,
-                        RESUME_TOKEN,
-                        SESSION_KEY,
-                        ATTEMPT,
-                        RELOAD_MS,
-                        ANNOUNCES_LEAVE,
-                        WITH_HELD,
-                        FEWER_PINGS,
-                        URGENT);
+                USER_ID,
+                TOKEN,
+                RESUME_TOKEN,
+                SESSION_KEY,
+                ATTEMPT,
+                RELOAD_MS,
+                ANNOUNCES_LEAVE,
+                WITH_HELD,
+                FEWER_PINGS,
+                URGENT);
     }
 
     private static List<Check> setLock() {
         return inChannel(
-                        LOCK_NAME,
-                        TTL,
-                        IF_EXISTS,
-                        LOCK_MAX_HOLD_SECONDS,
-                        MAX_HOLDERS,
-                        RENEWABLE,
-                        TEMPORARY,
-                        MODERATED,
-                        refuse(
-                                "'moderated' and 'temporary' cannot be used together",
-                                set(MODERATED.byDefault(false)),
-                                set(TEMPORARY)));
+                LOCK_NAME,
+                TTL,
+                IF_EXISTS,
+                LOCK_MAX_HOLD_SECONDS,
+                MAX_HOLDERS,
+                RENEWABLE,
+                TEMPORARY,
+                MODERATED,
+                refuse(
+                        "'moderated' and 'temporary' cannot be used together",
+                        set(MODERATED.byDefault(false)),
+                        set(TEMPORARY)));
     }
 
     private static List<Check> acquire() {

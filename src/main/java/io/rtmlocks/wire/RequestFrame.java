@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-import static io.rtmlocks.wire.RequestFields.STORAGE_CHANGES;
 import static io.rtmlocks.wire.RequestFields.ACQUIRE_ID;
 import static io.rtmlocks.wire.RequestFields.ANNOUNCES_LEAVE;
 import static io.rtmlocks.wire.RequestFields.ATTEMPT;
@@ -45,6 +44,7 @@ import static io.rtmlocks.wire.RequestFields.RETRY;
 import static io.rtmlocks.wire.RequestFields.REVISION;
 import static io.rtmlocks.wire.RequestFields.SESSION_KEY;
 import static io.rtmlocks.wire.RequestFields.STORAGE;
+import static io.rtmlocks.wire.RequestFields.STORAGE_CHANGES;
 import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
 import static io.rtmlocks.wire.RequestFields.TEMPORARY;
 import static io.rtmlocks.wire.RequestFields.THEN;

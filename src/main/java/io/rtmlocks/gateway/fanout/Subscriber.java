@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
@@ -13,6 +12,7 @@ import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
 import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.List;
 import java.util.function.Consumer;

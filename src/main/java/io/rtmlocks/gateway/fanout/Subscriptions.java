@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
@@ -16,6 +15,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
+import io.rtmlocks.wire.EventForm;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

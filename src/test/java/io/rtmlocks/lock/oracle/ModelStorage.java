@@ -67,7 +67,8 @@ final class ModelStorage {
         }
         wasChanged = !newRevisions.isEmpty() || entries.size() != previousEntries.size();
         removedKeys = previousEntries.stream()
-                .filter(entry -> entry.channel.equals(channel) && !items(channel).containsKey(entry.key))
+                .filter(entry ->
+                        entry.channel.equals(channel) && !items(channel).containsKey(entry.key))
                 .map(Entry::key)
                 .toList();
         if (wasChanged) {
@@ -189,6 +190,13 @@ final class ModelStorage {
     }
 
     StorageEvent event(ChannelKey channel, boolean isSnapshot, String publisher, long utcMillis) {
-        return new StorageEvent(isSnapshot, channel, revision(channel), items(channel), publisher, utcMillis, isSnapshot ? List.of() : removedKeys);
+        return new StorageEvent(
+                isSnapshot,
+                channel,
+                revision(channel),
+                items(channel),
+                publisher,
+                utcMillis,
+                isSnapshot ? List.of() : removedKeys);
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.client;
 
-import io.vertx.core.json.JsonArray;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.invariant.InvariantViolation;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,7 +120,8 @@ public final class ClientObservations {
         }
         boolean isWhole = !event.getString("eventType").equals("CHANGES");
         JsonObject copy = (isWhole ? new JsonObject() : storages.get(channel)).mergeIn(event.getJsonObject("metadata"));
-        event.getJsonArray("removed", new JsonArray()).forEach(item -> copy.remove(((JsonObject) item).getString("key")));
+        event.getJsonArray("removed", new JsonArray())
+                .forEach(item -> copy.remove(((JsonObject) item).getString("key")));
         storages.put(channel, copy);
     }
 
@@ -128,7 +129,8 @@ public final class ClientObservations {
     public Map<String, Long> itemRevisions(ChannelKey channel) {
         Map<String, Long> revisions = new HashMap<>();
         JsonObject copy = storages.getOrDefault(channel, new JsonObject());
-        copy.fieldNames().forEach(key -> revisions.put(key, copy.getJsonObject(key).getLong("revision")));
+        copy.fieldNames()
+                .forEach(key -> revisions.put(key, copy.getJsonObject(key).getLong("revision")));
         return revisions;
     }
 

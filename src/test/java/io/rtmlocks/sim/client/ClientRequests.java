@@ -198,7 +198,10 @@ public final class ClientRequests {
     }
 
     private JsonObject subscriptionToAll(ChannelKey channel) {
-        return Frames.of("subscribe", channel).put("withStorage", true).put("compact", isCompact).put("storageChanges", isCompact);
+        return Frames.of("subscribe", channel)
+                .put("withStorage", true)
+                .put("compact", isCompact)
+                .put("storageChanges", isCompact);
     }
 
     private void send(PendingRequest pendingRequest) {

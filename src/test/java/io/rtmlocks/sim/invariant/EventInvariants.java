@@ -246,10 +246,14 @@ final class EventInvariants {
                 Map<String, Long> itemRevisions = new HashMap<>();
                 simulation.historyOf(channel).snapshot().channels().stream()
                         .filter(each -> each.key().equals(channel))
-                        .forEach(each -> each.items().forEach((key, item) -> itemRevisions.put(key, item.revision().revision())));
+                        .forEach(each -> each.items()
+                                .forEach((key, item) ->
+                                        itemRevisions.put(key, item.revision().revision())));
                 for (Client client : simulation.clients()) {
                     if (!client.observations().itemRevisions(channel).equals(itemRevisions)) {
-                        fail("%s has %s in place of %s", client.name(), client.observations().itemRevisions(channel), itemRevisions);
+                        fail(
+                                "%s has %s in place of %s",
+                                client.name(), client.observations().itemRevisions(channel), itemRevisions);
                     }
                     if (client.observations().lastRevision(channel) != lastRevision) {
                         fail(
