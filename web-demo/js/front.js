@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// The front page: the same people fill in a form, edit a document and pick seats. Each person has one session, and a window in each scene.
+// The front page: the same people fill in a form, edit a document, pick seats and meet in a room. Each person has one session, and a window
+// in each scene.
 import { createDocumentWindow } from "./document-window.js";
 import { setText } from "./dom.js";
 import { createFormWindow } from "./form-window.js";
 import { findNodes } from "./nodes.js";
 import { createNotice } from "./notice.js";
 import { hasParameters } from "./parameters.js";
+import { createRoomWindow } from "./room-window.js";
 import { showSamples } from "./samples.js";
 import { SEAT_OPTIONS, createSeats } from "./seats.js";
 import { followTexts } from "./shared-text.js";
@@ -73,10 +75,15 @@ function namesOf({ hosts }) {
   return hosts.includes(location.hostname) ? [PHONE_PEOPLE[Math.floor(Math.random() * PHONE_PEOPLE.length)]] : PEOPLE;
 }
 
-/** @param {string} name @param {string[]} urls */
-function addPerson(name, urls) {
+/** @param {string} name @param {string[]} urls @param {boolean} isHost */
+function addPerson(name, urls, isHost) {
   const user = new User({ name, urls, ...SEAT_OPTIONS, withHandle: true, changed: drawSoon });
-  const scenes = { form: createFormWindow(user, drawSoon), document: createDocumentWindow(user, drawSoon), seats: seats.add(user) };
+  const scenes = {
+    form: createFormWindow(user, drawSoon),
+    document: createDocumentWindow(user, drawSoon),
+    seats: seats.add(user),
+    room: createRoomWindow(user, isHost, drawSoon),
+  };
   followTexts(user, onRefused);
   for (const [id, each] of Object.entries(scenes)) {
     windows.push(each);
@@ -101,7 +108,7 @@ async function start() {
   const nodes = await findNodes();
   showPhone(nodes.hosts);
   const names = namesOf(nodes);
-  const people = names.map((name, i) => addPerson(name, nodes.urls(i)));
+  const people = names.map((name, i) => addPerson(name, nodes.urls(i), i === 0));
   const late = setTimeout(() => notice.wrong(unreachedText(nodes.urls())), LATE_MS);
   try {
     await seats.connect(nodes.urls(), onLink);

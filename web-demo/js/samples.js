@@ -8,7 +8,7 @@ const TOKENS = new RegExp([
   /(?<comment><!--.*?-->|(?<!:)\/\/.*)/,
   /(?<string>"[^"\n]*"|`[^`\n]*`)/,
   /(?<tag>(?<=<\/?)[a-z][\w-]*)/,
-  /(?<sdk>\b(?:lockHandle|useLock)\b)/,
+  /(?<sdk>\b(?:lockHandle|useLock|useQueue)\b)/,
   /(?<keyword>\b(?:import|from|export|default|function|const|return|async|await|if|true|false)\b)/,
 ].map(({ source }) => source).join("|"), "g");
 

@@ -220,6 +220,14 @@ export interface HttpApi {
   removeLock(options: FieldsOf<"removeLock"> & CallOptions): Promise<void>;
   /** Takes a lock from its owners, or only from `owner`. */
   revokeLock(options: FieldsOf<"revokeLock"> & CallOptions): Promise<ResultOf<"revokeLock">>;
+  /** Grants a moderated lock to one online session of a waiting user. */
+  admitWaiter(options: FieldsOf<"admitWaiter"> & CallOptions): Promise<ResultOf<"admitWaiter">>;
+  /** Gives a user another `position` in the queue of a moderated lock. */
+  moveWaiter(options: FieldsOf<"moveWaiter"> & CallOptions): Promise<ResultOf<"moveWaiter">>;
+  /** Ends the waits of one user for a lock, or `all` waits. */
+  dropWaiter(options: FieldsOf<"dropWaiter"> & CallOptions): Promise<ResultOf<"dropWaiter">>;
+  /** Ends all grants, leases and waits of a channel, and deletes its locks and its storage. */
+  removeChannel(options: FieldsOf<"removeChannel"> & CallOptions): Promise<ResultOf<"removeChannel">>;
   /** Reads a page of the starts and ends of holds, the oldest first. */
   readJournal(options: FieldsOf<"readJournal"> & CallOptions): Promise<ResultOf<"readJournal">>;
   /** Reads a page of the holds that overlap a period. */

@@ -213,6 +213,109 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/channels/{channel}/locks/{lockName}/admit": {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: never;
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Grants a moderated lock to one online session of a waiting user.
+         * @description Needs the right `revoke`. The causes of a conflict are NOT_MODERATED, NOT_WAITING, and BUSY if no seat is free.
+         */
+        post: operations["admitWaiter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/channels/{channel}/locks/{lockName}/move": {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: never;
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Gives a user another position in the queue of a moderated lock.
+         * @description Needs the right `revoke`. The causes of a conflict are NOT_MODERATED and NOT_WAITING.
+         */
+        post: operations["moveWaiter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/channels/{channel}/locks/{lockName}/drop": {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: never;
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ends the waits of one user for a lock, or those of all users.
+         * @description Needs the right `revoke`. The lock need not be moderated.
+         */
+        post: operations["dropWaiter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/channels/{channel}": {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: never;
+            path: {
+                channel: components["parameters"]["channel"];
+            };
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Ends all grants, leases and waits of a channel, and deletes its locks and its storage.
+         * @description Needs the rights `remove` and `storage.write` for the whole channel. The journal stays until it ages out.
+         */
+        delete: operations["removeChannel"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/channels/{channel}/journal": {
         parameters: {
             query?: {
@@ -520,7 +623,7 @@ export interface components {
              * @description COMMITTED for a commit, otherwise the cause of the lock event. A kept lock whose time passes has OFFLINE.
              * @enum {string}
              */
-            cause?: "RELEASED" | "COMMITTED" | "REVOKED" | "LOGOUT" | "OFFLINE" | "REMOVED" | "MAX_HOLD" | "DEADLINE";
+            cause?: "RELEASED" | "COMMITTED" | "REVOKED" | "LOGOUT" | "OFFLINE" | "REMOVED" | "CHANNEL_REMOVED" | "MAX_HOLD" | "DEADLINE";
             /** @description Whether a time ran out, rather than somebody ending the hold. */
             expired?: boolean;
             /** @description Who has revoked the lock or taken it over. */
@@ -555,6 +658,7 @@ export interface components {
             endsInMs?: number;
             maxHoldSeconds?: number;
             maxHolders?: number;
+            moderated?: boolean;
             renewable?: boolean;
             mode?: components["schemas"]["Mode"];
             holderCount?: number;
@@ -602,6 +706,8 @@ export interface components {
             renewable?: boolean;
             /** @description If true, a new lock is temporary, and an existing one does not become permanent. The default is false. */
             temporary?: boolean;
+            /** @description If true, a new lock is moderated: only `admitWaiter` grants it. The request fails with -14004 if an existing lock differs from this value. */
+            moderated?: boolean;
             /**
              * @description What to do if the lock exists: `"error"` fails with -14004, `"keep"` leaves the lock as it is, and `"update"` changes the settings that the request contains. The default is update.
              * @enum {string}
@@ -631,6 +737,50 @@ export interface components {
             lockName: string;
             /** @description The user who lost the lock. */
             owner: string;
+        };
+        Admission: {
+            /** @description The waiting user. */
+            userId: components["schemas"]["Name"];
+        };
+        Admitted: {
+            channel: string;
+            channelType: components["schemas"]["ChannelType"];
+            lockName: string;
+            owner: string;
+            /** Format: int64 */
+            fencingToken: number;
+        };
+        Move: {
+            /** @description The waiting user. */
+            userId: components["schemas"]["Name"];
+            /** @description The new position among the users who wait and do not own the lock. 1 is first, and a position past the end is last. */
+            position: number;
+        };
+        Moved: {
+            channel: string;
+            channelType: components["schemas"]["ChannelType"];
+            lockName: string;
+            position: number;
+        };
+        Drop: {
+            /** @description The user whose waits end. Give either this or `all`. */
+            userId?: components["schemas"]["Name"];
+            /** @description If true, the waits of all users end. The default is false. */
+            all?: boolean;
+            /** @description A reason that is passed on to the waiters. */
+            reason?: string;
+        };
+        Dropped: {
+            channel: string;
+            channelType: components["schemas"]["ChannelType"];
+            lockName: string;
+            dropped: number;
+        };
+        ChannelRemoved: {
+            channel: string;
+            channelType: components["schemas"]["ChannelType"];
+            removedLocks: number;
+            removedKeys: number;
         };
         /** @description Printable ASCII. */
         Key: string;
@@ -748,6 +898,14 @@ export interface components {
             since?: number;
             waiters?: number;
             profile?: components["schemas"]["Profile"];
+            /** @description The limit of a lock that was removed during the wait. */
+            maxHolders?: number;
+            /** @description Whether a lock that was removed during the wait was moderated. */
+            moderated?: boolean;
+            /** @description The user who has dropped the wait. */
+            droppedBy?: string;
+            /** @description Why the wait was dropped. */
+            reason?: string;
             /** @description The key of the storage that stood in the way. */
             key?: string;
             /** @description The lease that has lost some of its locks and still has others. */
@@ -1111,6 +1269,8 @@ export interface operations {
                 channelType?: components["parameters"]["channelType"];
                 /** @description If true, each lock also has a `queue` with its first 100 waiters. The default is false. */
                 withQueue?: boolean;
+                /** @description If true, the one lock lists all its waiters and owners, with their profiles. The default is false. */
+                whole?: boolean;
             };
             header?: never;
             path: {
@@ -1264,6 +1424,175 @@ export interface operations {
             };
             404: components["responses"]["NoSuchLock"];
             409: components["responses"]["Conflict"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    admitWaiter: {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: {
+                /** @description A request that the same user repeats with the same key, at any node, takes effect once. The key is remembered for five minutes, and at least as long as the lease that it has taken. The section "Retries" has the rules. */
+                "Idempotency-Key"?: components["parameters"]["idempotencyKey"];
+            };
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Admission"];
+            };
+        };
+        responses: {
+            /** @description The user owns the lock, through this request or an earlier one. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "channel": "room",
+                     *       "channelType": "MESSAGE",
+                     *       "lockName": "stage",
+                     *       "owner": "bob",
+                     *       "fencingToken": 1815069081600000
+                     *     }
+                     */
+                    "application/json": components["schemas"]["Admitted"];
+                };
+            };
+            404: components["responses"]["NoSuchLock"];
+            409: components["responses"]["Conflict"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    moveWaiter: {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: {
+                /** @description A request that the same user repeats with the same key, at any node, takes effect once. The key is remembered for five minutes, and at least as long as the lease that it has taken. The section "Retries" has the rules. */
+                "Idempotency-Key"?: components["parameters"]["idempotencyKey"];
+            };
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Move"];
+            };
+        };
+        responses: {
+            /** @description The user has this position now. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "channel": "room",
+                     *       "channelType": "MESSAGE",
+                     *       "lockName": "stage",
+                     *       "position": 1
+                     *     }
+                     */
+                    "application/json": components["schemas"]["Moved"];
+                };
+            };
+            404: components["responses"]["NoSuchLock"];
+            409: components["responses"]["Conflict"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    dropWaiter: {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: {
+                /** @description A request that the same user repeats with the same key, at any node, takes effect once. The key is remembered for five minutes, and at least as long as the lease that it has taken. The section "Retries" has the rules. */
+                "Idempotency-Key"?: components["parameters"]["idempotencyKey"];
+            };
+            path: {
+                channel: components["parameters"]["channel"];
+                lockName: components["parameters"]["lockName"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["Drop"];
+            };
+        };
+        responses: {
+            /** @description This many waits have ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "channel": "room",
+                     *       "channelType": "MESSAGE",
+                     *       "lockName": "stage",
+                     *       "dropped": 1
+                     *     }
+                     */
+                    "application/json": components["schemas"]["Dropped"];
+                };
+            };
+            404: components["responses"]["NoSuchLock"];
+            default: components["responses"]["Problem"];
+        };
+    };
+    removeChannel: {
+        parameters: {
+            query?: {
+                /** @description MESSAGE by default. */
+                channelType?: components["parameters"]["channelType"];
+            };
+            header?: {
+                /** @description A request that the same user repeats with the same key, at any node, takes effect once. The key is remembered for five minutes, and at least as long as the lease that it has taken. The section "Retries" has the rules. */
+                "Idempotency-Key"?: components["parameters"]["idempotencyKey"];
+            };
+            path: {
+                channel: components["parameters"]["channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The channel is empty. The counts are 0 if it was empty before. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    /**
+                     * @example {
+                     *       "channel": "room",
+                     *       "channelType": "MESSAGE",
+                     *       "removedLocks": 2,
+                     *       "removedKeys": 5
+                     *     }
+                     */
+                    "application/json": components["schemas"]["ChannelRemoved"];
+                };
+            };
             default: components["responses"]["Problem"];
         };
     };

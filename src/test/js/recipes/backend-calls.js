@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { Agent, createServer, request as forward } from "node:http";
 import { createRequire } from "node:module";
 import { test } from "node:test";
+import RTM from "rtm-locks";
 import { RtmError, createBackend } from "rtm-locks/server";
 
 const [url, secret] = process.argv.slice(2);
@@ -41,7 +42,7 @@ const LOSSES = {
   silence: () => {},
 };
 
-test("everyCall_reachesItsOperation", async () => {
+test("everyCall_reachesItsOperation", async (context) => {
   const unused = new Set(Object.keys(locks).filter((name) => !/^(verify|loginToken|documentRoute)/.test(name)));
   const call = (name, fields) => (unused.delete(name), locks[name]({ ...(name !== "signOut" && { channel: "hall" }), ...fields }));
 
@@ -72,6 +73,20 @@ test("everyCall_reachesItsOperation", async () => {
   assert.equal((await call("readJournal", { lock: 1, after: cursor })).events.length, 5);
   const { holds } = await call("listHolds", { lock: 1, from: new Date(2020, 0) });
   assert.equal(holds.map((hold) => `${hold.owner} ${hold.cause}`).join(), "7 COMMITTED,bob RELEASED,carol REVOKED,mallory REVOKED");
+
+  const stage = { lockName: "stage" };
+  await call("setLock", { ...stage, moderated: true });
+  for (const userId of ["ann", "ben"]) {
+    const rtm = new RTM({ url: `${url}/rtm`, userId, token: await locks.loginToken({ userId, channels: ["hall"] }) });
+    context.after(() => rtm.logout());
+    await new Promise((onWaiting) => rtm.lock.acquireLock({ channel: "hall", ...stage, retry: true, onWaiting }).catch(() => {}));
+  }
+  await call("moveWaiter", { ...stage, userId: "ben", position: 1 });
+  assert.equal((await call("getLock", { ...stage, whole: true })).queue[0].userId, "ben");
+  assert.equal((await call("admitWaiter", { ...stage, userId: "ann" })).owner, "ann");
+  assert.equal((await call("dropWaiter", { ...stage, all: true })).dropped, 1);
+  await assert.rejects(call("takeLease", { lockNames: ["stage", 2], seconds: 60 }), { errorCode: -14007, retryable: false });
+  assert.equal((await call("removeChannel")).removedLocks, 2);
   assert.deepEqual([...unused], []);
 });
 
@@ -85,6 +100,7 @@ test("everyLegalName_arrivesUnchanged_andHasItsOwnKeys", async () => {
     assert.equal((await locks.listLocks({ channel, name: [name] })).locks[0].owner, name);
     await locks.signOut({ userId: name });
     assert.equal((await locks.getLock(lock)).owner, "");
+    assert.equal((await locks.removeChannel({ channel })).removedLocks, 1);
   }
 });
 

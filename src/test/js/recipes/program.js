@@ -15,6 +15,7 @@ import { formRoute } from "./form.js";
 import { locks, tokenRoute } from "./lock-service.js";
 import { clientOf, rtm } from "./locks.js";
 import { withDailyReport } from "./report.js";
+import { closeRoom, openRoom, roomToken, whoSpoke } from "./rooms.js";
 import { createSeat } from "./seats.js";
 import { saveTitle } from "./storage.js";
 import { webhookRoute } from "./webhook.js";
@@ -125,6 +126,18 @@ await withDailyReport(async (fencingToken) => assert.equal((await locks.getLock(
 assert.equal((await locks.getLock(report)).owner, "");
 await createSeat("s1");
 assert.equal((await locks.getLock({ channel: "hall", lockName: "s1" })).maxHoldSeconds, 900);
+
+await openRoom("room-7");
+const stage = { channel: "room-7", lockName: "stage" };
+const member = (userId, isHost) => clientOf(userId, () => roomToken("room-7", { userId, isHost }));
+const [host, student] = [member("host", true), member("student", false)];
+const admit = ({ lock }) => lock.admitWaiter({ ...stage, userId: "student" });
+await new Promise((onWaiting) => student.lock.acquireLock({ ...stage, mode: "shared", retry: true, onWaiting }));
+await assert.rejects(admit(student), { errorCode: -14010 });
+await admit(host);
+assert.equal((await closeRoom("room-7")).removedLocks, 2);
+await assert.rejects(student.lock.acquireLock({ ...stage, create: true }), { errorCode: -14010 });
+assert.equal((await whoSpoke("room-7")).holds.map(({ owner, cause }) => `${owner} ${cause}`).join(), "student CHANNEL_REMOVED");
 
 // Not even a customer whose ID is a pattern gets at the channels of another.
 const [acme, star] = ["acme", "*"].map((customer) => {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DemoSamplesTest {
 
     private static final Path SAMPLES = Path.of("web-demo/samples");
-    private static final List<String> NAMES = List.of("field", "text", "editor", "seat");
+    private static final List<String> NAMES = List.of("field", "text", "editor", "seat", "stage");
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .*$");
     private static final Pattern CONSTANT = Pattern.compile("(?m)^const (\\w+)");
 
@@ -97,7 +97,30 @@ class DemoSamplesTest {
             html.evaluate("document.body.replaceChildren()");
             addHtml(pages, html, "field");
             assertTakeTurns(html.locator("input"), react.locator("#field input"), vue.locator("#field input"));
+
+            assertStageIsModerated(pages, html, react, vue);
         }
+    }
+
+    private static void assertStageIsModerated(DemoPages pages, Page html, Page react, Page vue) throws IOException {
+        html.evaluate("""
+                async () => {
+                  const { rtm } = await import("/app/locks.js");
+                  await rtm.lock.setLock({ channel: "room-7", lockName: "stage", moderated: true, maxHolders: 3 });
+                }""");
+        addHtml(pages, html, "stage");
+        react.evaluate(MOUNT, List.of("js", "stage"));
+        vue.evaluate(MOUNT, List.of("vue", "stage"));
+        for (Page page : List.of(html, react, vue)) {
+            page.getByText("Stage: idle").click();
+            assertThat(page.getByText("Stage: waiting")).isVisible();
+        }
+        assertThat(html.locator("#hands")).hasText("carol,alice,bob");
+        react.getByText("Admit carol").click();
+        vue.getByText("Admit alice").click();
+        assertThat(html.getByText("Stage: held")).isVisible();
+        assertThat(react.getByText("Stage: held")).isVisible();
+        assertThat(html.locator("#hands")).hasText("bob");
     }
 
     private static void assertTakeTurns(Locator... inputs) {
@@ -150,7 +173,9 @@ class DemoSamplesTest {
                                 .results()
                                 .map(line -> line.group())
                                 .collect(Collectors.joining("\n")),
-                        script.replaceAll("(?s).*defineProps\\((.*?)\\).*", "$1"),
+                        script.contains("defineProps")
+                                ? script.replaceAll("(?s).*defineProps\\((.*?)\\).*", "$1")
+                                : "[]",
                         template,
                         IMPORT.matcher(script).replaceAll(""),
                         CONSTANT.matcher(script)

@@ -49,6 +49,8 @@ class BackendRecipesTest {
                 app.resolve("report.js"), JavaExamples.code("src/docs/guides/leases.md", "js", "// report.js"));
         Files.writeString(
                 app.resolve("seats.js"), JavaExamples.code("src/docs/guides/reserve-seats.md", "js", "// seats.js"));
+        Files.writeString(
+                app.resolve("rooms.js"), JavaExamples.code("src/docs/guides/run-a-room.md", "js", "// rooms.js"));
         String sdk = Path.of("src/main/js").toAbsolutePath().toString();
         NodeRuntime.install(app, "esbuild@0.28.2", "express@5.3.0", "jose@6.3.1", "pg@8.23.1", sdk);
     }
@@ -81,6 +83,8 @@ class BackendRecipesTest {
                         "jwt",
                         "auth.hmacSecret",
                         SECRET,
+                        "journal.locks",
+                        "room-*/stage",
                         "webhooks.app.url",
                         "http://127.0.0.1:" + port + "/hooks/locks",
                         "webhooks.app.secret",

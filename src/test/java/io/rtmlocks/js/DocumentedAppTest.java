@@ -33,6 +33,7 @@ class DocumentedAppTest {
             "hand-over-a-lock.md",
             "reserve-seats.md",
             "leases.md",
+            "run-a-room.md",
             "shared-and-multiple-locks.md",
             "channel-storage.md",
             "login-tokens.md",
@@ -162,6 +163,35 @@ class DocumentedAppTest {
             assert.equal(await ownerOf(1), "alice");
             await giveUp();
             assert.equal(await ownerOf(1), "");
+            await service.stop();
+            """;
+
+    private static final String ROOM = """
+            const { joinRoom } = await import("./room.js");
+            const [host, bob] = [await service.login("host"), await service.login("bob")];
+            const stage = { channel: "room-7", lockName: "stage" };
+            await host.lock.setLock({ ...stage, moderated: true, maxHolders: 3 });
+            await host.lock.setLock({ ...stage, lockName: "audience", moderated: true });
+            const state = {};
+            const room = joinRoom("room-7", (part) => Object.assign(state, part));
+            const after = async (action, expected) => {
+              action();
+              await service.advance(5000);
+              const flags = ["isSpeaking", "isHandUp", "isClosed"].filter((name) => state[name]);
+              const lists = [state.speakers, state.hands, state.present].map((users) => users.map(({ userId }) => userId));
+              assert.equal([flags, ...lists].join("|"), expected);
+            };
+            await after(() => bob.lock.keepLock({ ...stage, mode: "shared" }, () => {}), "||bob|alice");
+            await after(room.raiseHand, "isHandUp||bob,alice|alice");
+            await after(() => room.moveHand("alice", 1), "isHandUp||alice,bob|alice");
+            await after(() => room.admit("alice"), "isSpeaking|alice|bob|alice");
+            await after(() => room.mute("alice"), "||bob|alice");
+            await after(() => room.lowerHand("bob"), "|||alice");
+            await after(room.raiseHand, "isHandUp||alice|alice");
+            await after(room.sitDown, "|||alice");
+            await after(() => host.removeChannel("room-7"), "isClosed|||");
+            await after(() => joinRoom("room-7", (part) => Object.assign(state, part)), "isClosed|||");
+            assert.equal((await host.lock.getLock({ channel: "room-7" })).totalLocks, 0);
             await service.stop();
             """;
 
@@ -487,6 +517,18 @@ class DocumentedAppTest {
         Files.writeString(app.resolve("lock-service.js"), "export const locks = globalThis.backend;");
 
         assertPasses(PAGE + SEAT_TO_PAY);
+    }
+
+    @Test
+    void room_followsItsHost_andStaysClosed() throws Exception {
+        assertPasses(PAGE + ROOM);
+    }
+
+    @Test
+    void room_takesAtMost40Lines() throws IOException {
+        String code = Files.readString(app.resolve("rooms.js")) + Files.readString(app.resolve("room.js"));
+
+        assertThat(code.lines().filter(line -> !line.isBlank())).hasSizeLessThanOrEqualTo(40);
     }
 
     @Test

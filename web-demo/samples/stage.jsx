@@ -1,0 +1,23 @@
+import { useLock, useQueue } from "rtm-locks/react";
+import { rtm } from "./locks.js";
+
+// Your backend has set this lock with moderated: true.
+const stage = { channel: "room-7", lockName: "stage" };
+
+export default function Stage() {
+  const { status, acquire, release } = useLock(rtm, {
+    ...stage, mode: "shared", create: false, manual: true,
+  });
+  const { waiters } = useQueue(rtm, stage);
+  const admit = (userId) => rtm.lock.admitWaiter({ ...stage, userId });
+  return <>
+    <button onClick={status === "idle" ? acquire : release}>
+      Stage: {status}
+    </button>
+    {waiters.map(({ userId }) => (
+      <button key={userId} onClick={() => admit(userId)}>
+        Admit {userId}
+      </button>
+    ))}
+  </>;
+}
