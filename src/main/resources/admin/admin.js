@@ -12,6 +12,7 @@ import { hash } from "./views.js";
 const REFRESH_MS = 2_000;
 const TYPING_PAUSE_MS = 300;
 const USER_LOCKS_MAX = 500;
+const USER_CREATED_LOCKS_MAX = 50;
 const USER_CHANNELS_MAX = 50;
 
 const overview = createOverview(updateLists);
@@ -56,6 +57,7 @@ async function loadUser({ userId }) {
     get(apiPath("users/{userId}", { userId })),
     get("locks", { contains: userId, held: true, limit: USER_LOCKS_MAX }),
     get("locks", { awaitedBy: userId, limit: USER_LOCKS_MAX }),
+    get("locks", { createdBy: userId, limit: USER_CREATED_LOCKS_MAX }),
     get("channels", { writtenBy: userId, limit: USER_CHANNELS_MAX }),
   ]);
   return { show: () => userView.show(...replies), isWhole: isComplete(replies) };
@@ -154,6 +156,7 @@ byId("filter").addEventListener("input", () => {
   clearTimeout(typingTimer);
   typingTimer = setTimeout(updateLists, TYPING_PAUSE_MS);
 });
+byId("channel-filter").addEventListener("change", updateLists);
 byId("user-order").addEventListener("change", refresh);
 byId("user-form").addEventListener("submit", (event) => {
   event.preventDefault();

@@ -3,7 +3,7 @@ import { done, run, warning } from "./actions.js";
 import { lockPath } from "./api.js";
 import { duration, el, setText, Table, time } from "./dom.js";
 import { counted, exact, text } from "./text.js";
-import { hash, link, moreButton, owners, ownerText } from "./views.js";
+import { hash, lastUseText, link, moreButton, owners, ownerText } from "./views.js";
 
 /** The number of past owners that are shown at first. More rows would push the history off the screen. */
 const FIRST_HOLDS = 10;
@@ -18,6 +18,7 @@ const CAUSES = {
   LOGOUT: "its client logged out",
   OFFLINE: "its client was offline for the whole ttl",
   REMOVED: "the lock was removed",
+  CHANNEL_REMOVED: "the channel was removed",
   MAX_HOLD: "the maximum hold time was reached",
   DEADLINE: "its deadline was reached",
 };
@@ -33,12 +34,30 @@ function endText(event) {
   return text`${previousOwner} lost it: ${CAUSES[cause]}${cause === "REVOKED" ? revocation(event) : ""}`;
 }
 
+function removalText(event) {
+  const how = event.cause === "CHANNEL_REMOVED" ? "with its channel" : text`by ${by(event)}`;
+  return text`removed ${how}${event.previousOwner ? text`, ${event.previousOwner} lost it` : ""}`;
+}
+
+function kindText({ temporary, moderated, createdBy }) {
+  if (temporary) return "temporary";
+  const origin = createdBy ? text`permanent, created by ${exact(createdBy)}` : "";
+  if (!moderated) return origin || "–";
+  return text`${origin}${origin ? ". " : ""}Moderated: waiters get the lock only when a host admits them.`;
+}
+
+/** What becomes of a lock when all its owners lose it. */
+function afterRevocation({ moderated, queue }) {
+  if (moderated) return "The lock stays free until a host admits a waiter.";
+  return queue.some(({ online }) => online) ? "It goes to the next waiter who is online." : "The lock becomes free.";
+}
+
 const EVENT_TEXTS = {
   SET: (event) => text`set by ${by(event)}, ttl ${event.ttl} s`,
   ACQUIRED: ({ publisher }) => text`acquired by ${publisher}`,
   RELEASED: endText,
   EXPIRED: endText,
-  REMOVED: (event) => text`removed by ${by(event)}${event.previousOwner ? text`, ${event.previousOwner} lost it` : ""}`,
+  REMOVED: removalText,
 };
 
 /** An owner who comes later has a higher fencing token than this. A leader of the previous release does not report `lastToken`. */
@@ -59,7 +78,7 @@ export class LockView {
 
   constructor(parent) {
     this.facts = { owner: el("dd"), note: el("dd"), since: el("dd"), token: el("dd.number"), session: el("dd") };
-    Object.assign(this.facts, { expiry: el("dd"), end: el("dd"), ttl: el("dd") });
+    Object.assign(this.facts, { expiry: el("dd"), end: el("dd"), ttl: el("dd"), kind: el("dd"), lastUse: el("dd") });
     this.buttons = {
       revoke: el("button.danger", { onclick: () => this.#revokeAll() }),
       disconnect: el("button.danger", { onclick: () => this.#disconnect() }, "Disconnect the owner …"),
@@ -79,6 +98,8 @@ export class LockView {
       [this.expiryLabel, this.facts.expiry],
       ["Hold ends", this.facts.end],
       ["ttl", this.facts.ttl],
+      ["Kind", this.facts.kind],
+      ["Last used", this.facts.lastUse],
     ];
     this.factList = el("dl.facts", {}, ...facts.flatMap(([label, value]) => [el("dt", {}, label), value]));
     const holders = el("div");
@@ -193,6 +214,8 @@ export class LockView {
     setText(this.facts.expiry, expiry, isExpiring && !isRemoval ? "away" : "");
     setText(this.facts.end, lock?.endsInMs ? `in ${duration(lock.endsInMs)}` : "–");
     setText(this.facts.ttl, lock ? `${lock.ttl} s` : "–");
+    if (lock) setText(this.facts.kind, kindText(lock));
+    setText(this.facts.lastUse, lock ? [lastUseText(lock)].flat()[0] : "–");
     this.ownerPage.hidden = !owner;
     this.ownerPage.href = hash("user", owner?.userId);
     setText(this.buttons.revoke, isShared ? "Revoke from all …" : "Revoke …");
@@ -219,9 +242,8 @@ export class LockView {
     const lock = this.#lock;
     const isShared = lock.holderCount > 1;
     const losers = isShared ? `All ${lock.holderCount} owners lose the lock and are` : text`${lock.owner} loses the lock and is`;
-    const next = lock.queue.some(({ online }) => online) ? "It goes to the next waiter who is online." : "The lock becomes free.";
     const guard = isShared ? { maxFencingToken: maxFencingToken(lock) } : { fencingToken: lock.fencingToken };
-    this.#revoke(text`${losers} notified. ${next}`, guard);
+    this.#revoke(text`${losers} notified. ${afterRevocation(lock)}`, guard);
   }
 
   #revokeFrom({ userId, fencingToken }) {

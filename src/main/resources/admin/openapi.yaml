@@ -71,6 +71,12 @@ paths:
           in: query
           description: Lists only channels whose storage has a value that this user wrote.
           schema: { type: string }
+        - name: minBytes
+          in: query
+          description: Lists only channels with at least these `bytes`.
+          schema: { type: integer, minimum: 1 }
+        - { $ref: "#/components/parameters/match" }
+        - { $ref: "#/components/parameters/unusedForSeconds" }
         - { $ref: "#/components/parameters/inChannel" }
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
@@ -90,6 +96,9 @@ paths:
         - { $ref: "#/components/parameters/inChannelType" }
         - { $ref: "#/components/parameters/contains" }
         - { $ref: "#/components/parameters/find" }
+        - { $ref: "#/components/parameters/match" }
+        - { $ref: "#/components/parameters/unusedForSeconds" }
+        - { $ref: "#/components/parameters/createdBy" }
         - name: awaitedBy
           in: query
           description: Lists only locks that this user waits for.
@@ -169,6 +178,7 @@ paths:
   /attention:
     get:
       summary: List the locks in a deadlock, with the longest queues, and with the longest holds
+      description: A queue is normal for a moderated lock, so such a lock is listed only in `holds`.
       responses:
         "200":
           description: At most five locks of each kind.
@@ -196,6 +206,106 @@ paths:
         "200":
           description: The storage is empty.
           content: { application/json: { schema: { $ref: "#/components/schemas/Channel" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /channels/{channelType}/{channel}/remove:
+    parameters:
+      - { $ref: "#/components/parameters/channelType" }
+      - { $ref: "#/components/parameters/channel" }
+    post:
+      summary: Remove a channel with its locks and storage
+      description: Grants, leases and waits end with the cause `CHANNEL_REMOVED`, and subscribers get empty snapshots.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                unusedSince:
+                  type: integer
+                  minimum: 1
+                  description: Without `force`, the status is 409 if the channel has owners, waiters or subscribers, or a later `lastUsed`.
+                force: { $ref: "#/components/schemas/Force" }
+      responses:
+        "200":
+          description: The channel is empty.
+          content: { application/json: { schema: { $ref: "#/components/schemas/RemovedChannel" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /unused/channels:
+    get:
+      summary: Find unused channels, a step at a time
+      description: >-
+        Repeat the request with `after` until the reply has no `next`; a step can be empty. Unlike the pages of `/channels`, all steps
+        together visit each channel only once. The entries are not sorted, can repeat, and can have subscribers. The status is 503 if a
+        shard does not answer, and until all nodes are upgraded. `unusedForSeconds` is required.
+      parameters:
+        - { $ref: "#/components/parameters/match" }
+        - { $ref: "#/components/parameters/unusedForSeconds" }
+        - { $ref: "#/components/parameters/after" }
+      responses:
+        "200":
+          description: The entries of this step.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Unused" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /unused/locks:
+    get:
+      summary: Find unused locks, a step at a time
+      description: It works like `/unused/channels`.
+      parameters:
+        - { $ref: "#/components/parameters/match" }
+        - { $ref: "#/components/parameters/unusedForSeconds" }
+        - { $ref: "#/components/parameters/createdBy" }
+        - { $ref: "#/components/parameters/after" }
+      responses:
+        "200":
+          description: The entries of this step.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Unused" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /unused/channels/remove:
+    post:
+      summary: Remove unused channels, a step at a time
+      description: >-
+        Pass the `unusedSince` of the search's first step, and repeat the request with `after` until the reply has no `next`. Channels with
+        subscribers stay. A step is safe to repeat, and is one entry in `/actions`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [match, unusedSince]
+              properties:
+                match: { type: string, description: As in the search. }
+                unusedSince: { type: integer, minimum: 1, description: "What is in use, or was used after this time, stays." }
+                after: { type: string, description: The value of `next` in the previous reply. }
+      responses:
+        "200":
+          description: The result of this step.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Pruned" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /unused/locks/remove:
+    post:
+      summary: Remove unused locks, a step at a time
+      description: >-
+        It works like `/unused/channels/remove`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [match, unusedSince]
+              properties:
+                match: { type: string, description: As in the search. }
+                createdBy: { type: string, description: As in the search. }
+                unusedSince: { type: integer, minimum: 1, description: "What is in use, or was used after this time, stays." }
+                after: { type: string, description: The value of `next` in the previous reply. }
+      responses:
+        "200":
+          description: The result of this step.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Pruned" } } }
         default: { $ref: "#/components/responses/Refused" }
   /users:
     get:
@@ -484,6 +594,23 @@ components:
         Instead of `contains`, a search for people. It ignores letter case and surrounding spaces, and also matches `CHANNEL/LOCK` and
         waiters. A leader of an earlier release finds only what `contains` finds, so its shard is among the `missingShards`.
       schema: { type: string, maxLength: 256 }
+    match:
+      name: match
+      in: query
+      description: >-
+        A pattern in which `*` stands for any text, and a backslash escapes the next character. For channels, it matches the name. For
+        locks, it is `CHANNEL/LOCK`, or `CHANNEL` for all locks of a channel.
+      schema: { type: string, minLength: 1, maxLength: 1024, default: "*" }
+    unusedForSeconds:
+      name: unusedForSeconds
+      in: query
+      description: Lists only entries that have a `lastUsed`, and only if it is at least this long ago.
+      schema: { type: integer, minimum: 1 }
+    createdBy:
+      name: createdBy
+      in: query
+      description: Lists only the permanent locks that this user has created.
+      schema: { type: string }
     after:
       name: after
       in: query
@@ -630,23 +757,59 @@ components:
       properties:
         channels:
           type: array
-          items:
-            type: object
-            additionalProperties: false
-            required: [channel, channelType, locks, held, waiters, seq]
-            properties:
-              channel: { type: string }
-              channelType: { type: string, enum: [MESSAGE, STREAM] }
-              locks: { type: integer }
-              held: { type: integer }
-              waiters: { type: integer }
-              storageKeys: { type: integer, description: The number of keys in the channel's storage. }
-              seq: { type: integer, description: "The number of the channel's last lock event." }
+          items: { $ref: "#/components/schemas/ChannelSummary" }
         next: { type: string }
         shardsWithoutLeader: { type: integer, description: The number of `missingShards`. }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
+    ChannelSummary:
+      type: object
+      additionalProperties: false
+      required: [channel, channelType, locks, held, waiters, seq]
+      properties:
+        channel: { type: string }
+        channelType: { type: string, enum: [MESSAGE, STREAM] }
+        locks: { type: integer }
+        held: { type: integer }
+        waiters: { type: integer }
+        storageKeys: { type: integer, description: The number of keys in the channel's storage. }
+        seq: { type: integer, description: "The number of the channel's last lock event." }
+        bytes: { type: integer, description: The estimated memory of the channel's locks and storage. }
+        lastUsed:
+          type: integer
+          description: >-
+            When the channel last had an owner, waiter, subscriber, read or write. It can miss the last ten minutes of reads and
+            subscribers. Omitted while the channel has an owner or a waiter, and until all nodes are upgraded.
+    Unused:
+      type: object
+      additionalProperties: false
+      required: [unusedSince]
+      properties:
+        channels: { type: array, items: { $ref: "#/components/schemas/ChannelSummary" } }
+        locks: { type: array, items: { $ref: "#/components/schemas/LockSummary" } }
+        unusedSince: { type: integer, description: "The time of the request, less `unusedForSeconds`." }
+        next: { type: string }
+    Pruned:
+      type: object
+      additionalProperties: false
+      required: [changed, removed, kept]
+      properties:
+        changed: { $ref: "#/components/schemas/Changed" }
+        removed: { type: integer }
+        kept: { type: integer, description: "The entries that had subscribers, or were used during the step." }
+        next: { type: string }
+    RemovedChannel:
+      type: object
+      additionalProperties: false
+      required: [changed, channel, channelType, removedLocks, removedKeys]
+      properties:
+        changed: { $ref: "#/components/schemas/Changed" }
+        channel: { type: string }
+        channelType: { type: string, enum: [MESSAGE, STREAM] }
+        removedLocks: { type: integer }
+        removedKeys: { type: integer }
+    Moderated: { type: boolean, description: Present if waiters get the lock only when a host admits them. }
     Locks:
       type: object
       additionalProperties: false
@@ -683,6 +846,12 @@ components:
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
         takenBy: { type: string, description: "The user who has asked for the lease, if the first owner has one." }
+        moderated: { $ref: "#/components/schemas/Moderated" }
+        temporary: { type: boolean, description: Present if the lock is removed once it stays unused. }
+        createdBy: { type: string, description: The user who created the lock. Only for a permanent one. }
+        lastUsed:
+          type: integer
+          description: When the lock was last set, owned or waited for. Omitted while it is in use, and until all nodes are upgraded.
     Holder:
       type: object
       additionalProperties: false
@@ -725,6 +894,12 @@ components:
         holderCount: { type: integer }
         holders: { type: array, items: { $ref: "#/components/schemas/Holder" } }
         takenBy: { type: string, description: "The user who has asked for the lease, if the first owner has one." }
+        moderated: { $ref: "#/components/schemas/Moderated" }
+        temporary: { type: boolean, description: Present if the lock is removed once it stays unused. }
+        createdBy: { type: string, description: The user who created the lock. Only for a permanent one. }
+        lastUsed:
+          type: integer
+          description: When the lock was last set, owned or waited for. Omitted while it is in use, and until all nodes are upgraded.
         heldBy: { $ref: "#/components/schemas/Party" }
         lastToken: { type: integer, description: "No grant of the lock has had a higher fencing token. Omitted if unknown." }
         expiresInMs: { type: integer, description: "The time until an offline owner loses the lock, or until a free lock is removed." }
@@ -761,7 +936,9 @@ components:
         history:
           type: array
           maxItems: 100
-          description: The latest events of the lock, newest first, with the same fields that clients get.
+          description: >-
+            The latest events of the lock, newest first, with the same fields that clients get. If a held lock is removed with its
+            channel, it gets a REMOVED event that clients do not get.
           items:
             type: object
             additionalProperties: false
@@ -775,8 +952,9 @@ components:
               maxHoldSeconds: { type: integer, description: "In SET events, the maximum hold time of the lock." }
               maxHolders: { type: integer, description: "In SET events, how many sessions may share the lock." }
               renewable: { type: boolean, description: False if no owner can restart the maximum hold time. Otherwise omitted. }
+              moderated: { $ref: "#/components/schemas/Moderated" }
               previousOwner: { type: string }
-              cause: { type: string, enum: [RELEASED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE] }
+              cause: { type: string, enum: [RELEASED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE, CHANNEL_REMOVED] }
               revokedBy: { type: string,
                 description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave." }
               reason: { type: string, description: "Why the lock was revoked, if a reason was given." }
@@ -800,7 +978,7 @@ components:
               fencingToken: { type: integer }
               from: { type: integer }
               until: { type: integer, description: Omitted for a current owner. }
-              ended: { type: string, enum: [RELEASED, COMMITTED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE] }
+              ended: { type: string, enum: [RELEASED, COMMITTED, REVOKED, LOGOUT, OFFLINE, REMOVED, MAX_HOLD, DEADLINE, CHANNEL_REMOVED] }
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
@@ -1032,13 +1210,19 @@ components:
               action:
                 type: string
                 enum: [revoke, remove, disconnect, sign_out, unblock, delete_storage, skip_event, resend_event, drain, remove_node,
-                  init, resume_grants]
+                  init, resume_grants, remove_channel, prune_channels, prune_locks]
               target: { type: string }
               result: { type: string, description: "Either `done`, `nothing changed`, or the reason for the failure." }
               owner: { type: string, description: Who lost the lock by a revocation or a removal. }
               holderCount: { type: integer, description: "How many sessions lost it, if it was shared." }
               userId: { type: string, description: The user who was unblocked or whose session was disconnected. }
               known: { type: boolean, description: Whether the service knew the user who was signed out. }
+              removedLocks: { type: integer, description: The number of locks in a removed channel. }
+              removedKeys: { type: integer, description: The number of its storage keys. }
+              removed: { type: integer, description: The number of unused channels or locks that this step removed. }
+              kept: { type: integer, description: The number that it kept because they were in use. }
+              unusedSince: { type: integer, description: The condition of the removal. }
+              createdBy: { type: string, description: The user whose locks were to be removed. }
               force: { description: Whether the operator asked to override a refusal. }
               revokedBy: { type: string, description: "The name that the operator gave." }
               reason: { type: string, description: "The reason that the operator gave." }

@@ -164,9 +164,10 @@ function actions() {
  * @param {() => void} updateLists called when the operator extends a list
  */
 export function createOverview(updateLists) {
+  const channelFilters = () => ({ unusedForSeconds: byId("unused-for").value, minBytes: byId("min-bytes").value });
   const lists = [
     searchable("locks", views.locksTable(byId("locks")), () => ({ held: byId("held").checked }), updateLists),
-    searchable("channels", views.channelsTable(byId("channels")), () => ({}), updateLists),
+    searchable("channels", views.channelsTable(byId("channels")), channelFilters, updateLists),
   ];
   return { lists, all: [cluster(), ...lists, attention(), activity(), users(), blocks(), actions()] };
 }

@@ -77,6 +77,13 @@ export const reasonOf = ({ message }) => (/[.?]$/.test(message) ? text`${message
 export const counted = (count, noun) => `${count.toLocaleString()} ${noun}${count === 1 ? "" : "s"}`;
 
 /**
+ * An amount of memory, such as "3 KiB".
+ *
+ * @param {number} bytes
+ */
+export const size = (bytes) => (bytes < 2 ** 20 ? `${Math.ceil(bytes / 2 ** 10)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`);
+
+/**
  * Removes what an operator may copy together with a name without seeing it.
  *
  * @param {string} pasted

@@ -2,7 +2,7 @@
 import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { el, setText, Table, time } from "./dom.js";
-import { counted, exact, text } from "./text.js";
+import { counted, exact, size, text } from "./text.js";
 import { channelsTable, hash, link, locksTable } from "./views.js";
 
 /** A user who has reached this percentage of a limit needs attention. */
@@ -10,7 +10,6 @@ export const NEAR_LIMIT_PERCENT = 80;
 
 const userColumn = { label: "User", node: ({ userId }) => link(exact(userId), hash("user", userId)) };
 const count = (label, field) => ({ label, number: true, text: (user) => user[field].toLocaleString() });
-const size = (bytes) => (bytes < 2 ** 20 ? `${Math.ceil(bytes / 2 ** 10)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`);
 
 const nearestLimit = ({ limitPercent, nearestLimit: setting }) =>
   limitPercent < 1 ? ["–", "quiet"] : [`${Math.round(limitPercent)}% of ${setting}`, limitPercent < NEAR_LIMIT_PERCENT ? "" : "bad"];
@@ -62,6 +61,7 @@ export class UserView {
   constructor(parent) {
     const [usage, block, locks, channels] = [el("div"), el("div"), el("div"), el("div")];
     const awaited = el("div", { id: "awaited" });
+    const created = el("div", { id: "created" });
     this.name = el("h2.lock-name", { id: "user-title", tabIndex: -1 });
     this.unblock = el("button", { onclick: () => this.#unblock() }, "Unblock …");
     this.unknown = el("p.note", {}, UNKNOWN_USER);
@@ -80,6 +80,8 @@ export class UserView {
       locks,
       el("h3", {}, "Waiting for"),
       awaited,
+      el("h3", {}, "Permanent locks that the user created"),
+      created,
       el("h3", {}, "Channels with storage that the user wrote"),
       channels,
       this.moreChannels,
@@ -88,10 +90,11 @@ export class UserView {
     this.block = blocksTable(block);
     this.locks = locksTable(locks);
     this.awaited = locksTable(awaited, "Waiting for", "The user waits for no lock.");
+    this.created = locksTable(created, "Created locks", "The user has created no permanent lock.");
     this.channels = channelsTable(channels);
   }
 
-  show(usage, locks, awaited, channels) {
+  show(usage, locks, awaited, created, channels) {
     const { user, block } = usage;
     const { userId } = user;
     this.#userId = userId;
@@ -104,6 +107,7 @@ export class UserView {
     this.locks.show(locks.locks.filter((lock) => usersOf(lock).includes(userId)), locks);
     this.moreLocks.hidden = !locks.next;
     this.awaited.show(awaited.locks, awaited, awaited.next ? `Only the first ${awaited.locks.length} locks are shown.` : "");
+    this.created.show(created.locks, created, created.next ? "There are more. The command “locks list --created-by” prints them all." : "");
     this.channels.show(channels.channels, channels);
     this.moreChannels.hidden = !channels.next;
   }

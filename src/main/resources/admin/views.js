@@ -2,7 +2,7 @@
 import { done, run, warning } from "./actions.js";
 import { apiPath } from "./api.js";
 import { byId, duration, el, setText, Table, time } from "./dom.js";
-import { counted, exact, text } from "./text.js";
+import { counted, exact, size, text } from "./text.js";
 
 export const link = (label, href) => ({ node: el("a", { href }, label) });
 export const hash = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
@@ -14,9 +14,17 @@ const type = { label: "Type", text: ({ channelType }) => channelType };
 export const owners = ({ owner, holderCount = 1 }) => (holderCount > 1 ? text`${owner} and ${holderCount - 1} more` : text`${owner}`);
 
 export const ownerText = (lock) => {
-  if (lock.owner === "") return ["free", "quiet"];
+  if (lock.owner === "") return [lock.moderated ? "free, moderated" : "free", "quiet"];
   return lock.ownerOnline ? [owners(lock), "good"] : [owners({ ...lock, owner: text`${lock.owner} (offline)` }), "away"];
 };
+
+/** The last use of a lock or a channel. It is unknown until all nodes are upgraded. */
+export function lastUseText({ lastUsed, owner, held, waiters }) {
+  if (owner || held || waiters) return ["now", "good"];
+  return lastUsed ? `${duration(Date.now() - lastUsed)} ago` : ["unknown", "quiet"];
+}
+
+const lastUse = { label: "Last used", number: true, text: lastUseText };
 
 const LOCK_COLUMNS = [
   { label: "Lock", node: ({ channelType, channel, lockName }) => link(lockName, hash("lock", channelType, channel, lockName)) },
@@ -28,7 +36,7 @@ const LOCK_COLUMNS = [
 ];
 
 export function locksTable(parent, caption = "Locks", empty = "No matching locks.") {
-  return new Table(parent, caption, LOCK_COLUMNS, place, empty);
+  return new Table(parent, caption, [...LOCK_COLUMNS, lastUse], place, empty);
 }
 
 /** A lock needs attention once it has been held for this long. */
@@ -89,6 +97,36 @@ function deleteStorage(key) {
   });
 }
 
+/** If the dialog names no owners or waiters, the removal is refused once somebody has used the channel since. */
+function removeChannel(entry) {
+  const { channel, locks, held, waiters, storageKeys, lastUsed } = entry;
+  const contents = (lockCount, keyCount) => `${counted(lockCount, "lock")} and ${counted(keyCount, "storage key")}`;
+  const consequences = [
+    `This deletes ${contents(locks, storageKeys)}, and cannot be undone.`,
+    held > 0 && `${counted(held, "held lock")} ${held === 1 ? "is" : "are"} lost, and the owners are notified.`,
+    waiters > 0 && `${counted(waiters, "waiting request")} ${waiters === 1 ? "is" : "are"} refused.`,
+    "Clients with the right to create locks can begin the channel again.",
+  ];
+  run({
+    title: text`Remove the channel ${exact(channel)}?`,
+    consequence: consequences.filter(Boolean).join(" "),
+    verb: "Remove",
+    path: apiPath("channels/{channelType}/{channel}/remove", entry),
+    body: { unusedSince: lastUsed },
+    outcomeOf: ({ changed, removedLocks, removedKeys }) =>
+      changed
+        ? done(text`${channel} is removed, with ${contents(removedLocks, removedKeys)}.`)
+        : warning("The channel was already empty, so nothing changed."),
+  });
+}
+
+function removeChannelButton(first) {
+  let latest = first;
+  const label = `Remove channel ${first.channel}`;
+  const node = el("button.small.danger", { onclick: () => removeChannel(latest), "aria-label": label }, "Remove …");
+  return { node, update: (entry) => (latest = entry) };
+}
+
 export function channelsTable(parent) {
   const deleteButton = (key) => {
     const label = `Delete storage of ${key.channel}`;
@@ -105,7 +143,10 @@ export function channelsTable(parent) {
       { label: "Held", number: true, text: ({ held }) => held },
       { label: "Waiting", number: true, text: ({ waiters }) => waiters },
       { label: "Keys", number: true, text: ({ storageKeys = "" }) => storageKeys },
+      { label: "Memory", number: true, text: ({ bytes }) => (bytes ? size(bytes) : "") },
+      lastUse,
       { label: "", node: deleteButton },
+      { label: "", node: removeChannelButton },
     ],
     place,
     "No matching channels.",
@@ -230,14 +271,24 @@ function actionText({ action, banSeconds, force }) {
   return force ? `${name} (forced)` : name;
 }
 
-function targetText({ action, target, userId }) {
+function targetText({ action, target, userId, createdBy, unusedSince }) {
+  if (action.startsWith("prune_")) {
+    return text`${exact(target)}${createdBy ? text`, created by ${exact(createdBy)}` : ""}, unused since ${time(unusedSince)}`;
+  }
   if (action === "disconnect" && userId) return text`user ${exact(userId)}, ${target}`;
   return target.startsWith("user ") ? text`user ${exact(target.slice("user ".length))}` : exact(target);
 }
 
+function doneText(action) {
+  const { owner, removed, removedLocks, removedKeys } = action;
+  if (owner) return text`done: ${owners(action)} lost the lock`;
+  if (removed) return `done: ${removed.toLocaleString()} removed`;
+  return removedLocks === undefined ? "done" : `done: ${counted(removedLocks, "lock")} and ${counted(removedKeys, "key")} deleted`;
+}
+
 function resultText(action) {
   if (action.known === false) return ["done, but the user was unknown", "away"];
-  if (action.result === "done") return [action.owner ? text`done: ${owners(action)} lost the lock` : "done", "good"];
+  if (action.result === "done") return [doneText(action), "good"];
   return [action.result, action.result === "nothing changed" ? "away" : "bad"];
 }
 

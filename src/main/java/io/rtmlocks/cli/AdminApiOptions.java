@@ -69,6 +69,8 @@ final class AdminApiOptions extends ConsoleCommand {
     /**
      * Reads the named list page by page, up to a maximum number of entries. The result also names every shard or node that failed to answer
      * for any of the pages (its {@link Gaps}).
+     *
+     * @param query any number of {@linkplain #parameter parameters}
      */
     JsonObject getAll(String list, String query, int entriesMax) throws FailedException, InterruptedException {
         JsonArray entries = new JsonArray();
@@ -76,8 +78,7 @@ final class AdminApiOptions extends ConsoleCommand {
         Gaps gaps = Gaps.NONE;
         String cursorParameter = "";
         do {
-            page = get(list + "?limit=" + Math.min(PAGE_SIZE, entriesMax - entries.size()) + "&" + query
-                    + cursorParameter);
+            page = get(list + "?limit=" + Math.min(PAGE_SIZE, entriesMax - entries.size()) + query + cursorParameter);
             entries.addAll(page.getJsonArray(list));
             gaps = gaps.plus(Gaps.of(page));
             cursorParameter = "&after=" + urlEncode(page.getString("next", ""));
@@ -224,6 +225,11 @@ final class AdminApiOptions extends ConsoleCommand {
             return "_";
         });
         return path + query;
+    }
+
+    /** A further parameter of a query, with its separator; empty if the value is null. */
+    static String parameter(String name, @Nullable Object value) {
+        return value == null ? "" : '&' + name + '=' + urlEncode(value.toString());
     }
 
     /** Encodes one segment of a path, or one value of a query. */

@@ -77,6 +77,15 @@ record LockReport(ConsoleCommand command) {
         if (lock.containsKey("maxHolders")) {
             facts.add(List.of("max owners", textOf(lock, "maxHolders")));
         }
+        if (lock.getBoolean("moderated", false)) {
+            facts.add(List.of("moderated", "waiters get the lock only when a host admits them"));
+        }
+        if (lock.containsKey("createdBy")) {
+            facts.add(List.of("created by", textOf(lock, "createdBy")));
+        }
+        if (lock.containsKey("lastUsed")) {
+            facts.add(List.of("last used", time(lock, "lastUsed")));
+        }
         JsonObject owner = lock.getJsonObject("heldBy");
         if (owner == null) {
             facts.add(List.of("owner", "-"));
@@ -109,9 +118,18 @@ record LockReport(ConsoleCommand command) {
         }
     }
 
-    static String displayedName(JsonObject lock) {
-        String name = lock.getString("channel") + '/' + lock.getString("lockName");
-        return lock.getString("channelType").equals("STREAM") ? name + " (STREAM)" : name;
+    /** @param entry a lock or a channel */
+    static String displayedName(JsonObject entry) {
+        String name = entry.getString("channel") + (entry.containsKey("lockName") ? '/' + entry.getString("lockName") : "");
+        return entry.getString("channelType").equals("STREAM") ? name + " (STREAM)" : name;
+    }
+
+    /** @param entry a lock or a channel */
+    static String lastUse(JsonObject entry, boolean isInUse) {
+        if (isInUse) {
+            return "now";
+        }
+        return entry.containsKey("lastUsed") ? time(entry, "lastUsed") : "unknown";
     }
 
     static String user(JsonObject user, String nameField, String onlineField) {

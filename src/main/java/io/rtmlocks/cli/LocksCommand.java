@@ -2,7 +2,7 @@
 package io.rtmlocks.cli;
 
 import static io.rtmlocks.cli.AdminApiOptions.objects;
-import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
+import static io.rtmlocks.cli.AdminApiOptions.parameter;
 
 import io.rtmlocks.node.admin.Gaps;
 import io.vertx.core.json.JsonObject;
@@ -24,17 +24,19 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** The commands {@code locks list}, {@code show}, {@code watch} and {@code revoke}. They use the administration API of a node. */
+/** The commands {@code locks list}, {@code show}, {@code watch}, {@code revoke} and {@code prune}. They use the administration API. */
 @Command(
         name = "locks",
         description = {
-            "Lists, shows, watches and revokes the locks of a running service.",
+            "Lists, shows, watches, revokes and prunes the locks of a running service.",
             AdminApiOptions.MISSING_SHARD_HELP
         })
 final class LocksCommand extends ConsoleCommand implements Runnable {
+    private static final String CREATOR_HELP = "Only the permanent locks that this user has created.";
+
     @Override
     public void run() {
-        throw usageError("Missing command: list, show, watch or revoke");
+        throw usageError("Missing command: list, show, watch, revoke or prune");
     }
 
     static final class PositiveIntegerConverter implements ITypeConverter<Integer> {
@@ -68,6 +70,22 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 description = "Like --contains, but ignores letter case, and also matches CHANNEL/LOCK and waiters.")
         private @Nullable String find;
 
+        @Option(
+                names = "--match",
+                paramLabel = "PATTERN",
+                description = "Only locks with this CHANNEL/LOCK, in which * stands for any text.")
+        private @Nullable String pattern;
+
+        @Option(names = "--created-by", paramLabel = "USER", description = CREATOR_HELP)
+        private @Nullable String creator;
+
+        @Option(
+                names = "--unused-for",
+                paramLabel = "TIME",
+                converter = PruneOptions.SecondsConverter.class,
+                description = "Only locks that are known not to have been set, owned or waited for in this time.")
+        private @Nullable Long unusedSeconds;
+
         @Option(names = "--held", description = "Only locks that have an owner.")
         private boolean heldOnly;
 
@@ -80,11 +98,14 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         private int limit;
 
         private String query() {
-            String byChannel =
-                    channel == null ? "" : "&channel=" + urlEncode(channel) + "&channelType=" + channelType(stream);
-            String byText = contains == null ? "" : "&contains=" + urlEncode(contains);
-            String byLooseText = find == null ? "" : "&find=" + urlEncode(find);
-            return "held=" + heldOnly + byChannel + byText + byLooseText;
+            return parameter("held", heldOnly)
+                    + parameter("channel", channel)
+                    + parameter("channelType", channel == null ? null : channelType(stream))
+                    + parameter("contains", contains)
+                    + parameter("find", find)
+                    + parameter("match", pattern)
+                    + parameter("createdBy", creator)
+                    + parameter("unusedForSeconds", unusedSeconds);
         }
     }
 
@@ -118,7 +139,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
-        List<String> heads = List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN");
+        List<String> heads = List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN", "CREATED BY", "LAST USED");
         admin.printList(listing, "locks", json, "No matching locks.", heads, LocksCommand::tableRow);
     }
 
@@ -129,7 +150,9 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 displayedOwner(lock),
                 isFree ? "-" : LockReport.time(lock, "since"),
                 String.valueOf(lock.getInteger("waiters")),
-                isFree ? "-" : String.valueOf(lock.getLong("fencingToken")));
+                isFree ? "-" : String.valueOf(lock.getLong("fencingToken")),
+                LockReport.textOf(lock, "createdBy"),
+                LockReport.lastUse(lock, !isFree || lock.getInteger("waiters") > 0));
     }
 
     private static String displayedOwner(JsonObject lock) {
@@ -240,7 +263,9 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         for (JsonObject lock : objects(listing, "locks")) {
             JsonObject names = namesOf(lock);
             gone.remove(names);
-            if (!lock.equals(previous.put(names, lock))) {
+            JsonObject compared = lock.copy();
+            compared.remove("lastUsed");
+            if (!compared.equals(previous.put(names, compared))) {
                 String name = LockReport.displayedName(lock);
                 String state = displayedOwner(lock) + ", " + lock.getInteger("waiters") + " waiting";
                 out().println(json ? lock.encode() : time + "  " + name + "  " + state);
@@ -261,9 +286,32 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
     }
 
     @Command(
+            name = "prune",
+            description = {
+                "Removes the unused locks that match a pattern, in channels of both types. A lock is used when it is set,"
+                        + " owned or waited for.",
+                PruneOptions.HELP
+            },
+            footer = {"", "Example: rtm-locks locks prune --unused-for 30d --dry-run 'documents/*'"})
+    void prune(
+            @Mixin AdminApiOptions admin,
+            @Mixin PruneOptions options,
+            @Option(names = "--created-by", paramLabel = "USER", description = CREATOR_HELP) @Nullable String creator,
+            @Parameters(
+                            paramLabel = "PATTERN",
+                            description = "CHANNEL/LOCK, in which * stands for any text. CHANNEL alone means all its locks.")
+                    String pattern)
+            throws FailedException, InterruptedException {
+        JsonObject filter = JsonObject.of("match", pattern);
+        options.prune(
+                admin, "locks", creator == null ? filter : filter.put("createdBy", creator), LockReport::displayedName);
+    }
+
+    @Command(
             name = "revoke",
             description = {
-                "Takes a lock from all its owners and grants it to the next waiter. The exit status is 1 if the lock has no owner.",
+                "Takes a lock from all its owners and, unless it is moderated, grants it to the next waiter. The exit status"
+                        + " is 1 if the lock has no owner.",
                 "The owner can acquire the lock again. To prevent that, use users sign-out."
             },
             footer = {"", "Example: rtm-locks locks revoke --reason \"the disk is full\" nightly/backup"})

@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 
 /**
  * Finds the locks that an operator should see first: those in a deadlock, with the longest queues, and with the longest holds. Holds that
- * somebody waits for have a list of their own, so that harmless long holds cannot displace them.
+ * somebody waits for have a list of their own, so that harmless long holds cannot displace them. A queue is normal for a moderated lock,
+ * so it is no reason to list one.
  */
 final class AttentionSearch implements Search {
 
+    private final ChannelUses uses;
     private final Iterator<Channel> channels;
     private final Ranking<Described> deadlocks;
     private final Ranking<Described> queues;
@@ -26,6 +28,7 @@ final class AttentionSearch implements Search {
 
     /** @param countMax the maximum number of entries in each list */
     AttentionSearch(LockTable table, int countMax) {
+        uses = table.uses;
         channels = table.channels.nonEmpty().iterator();
         deadlocks = new Ranking<>(countMax);
         queues = new Ranking<>(countMax);
@@ -49,6 +52,9 @@ final class AttentionSearch implements Search {
         if (grant != null) {
             holds.offer(-grant.sinceUtcMillis, entry("holds", lock));
         }
+        if (lock.limits.isModerated()) {
+            return;
+        }
         if (grant != null && !lock.queue.isEmpty()) {
             contended.offer(-grant.sinceUtcMillis, entry("contended", lock));
         }
@@ -60,9 +66,9 @@ final class AttentionSearch implements Search {
         }
     }
 
-    private static Supplier<Described> entry(String list, Lock lock) {
+    private Supplier<Described> entry(String list, Lock lock) {
         return () -> {
-            LockSummary summary = LockSummary.of(lock, null);
+            LockSummary summary = LockSummary.of(lock, uses, null);
             return out -> out.text("list", list).fieldsOf(summary);
         };
     }

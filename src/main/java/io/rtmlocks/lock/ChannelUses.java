@@ -96,13 +96,27 @@ public final class ChannelUses {
         return recorded == null ? since() : recorded;
     }
 
-    /** When a free lock was last set or owned, on the wall clock; 0 if the table keeps no records yet. */
+    /** When a lock was last set, owned or waited for, on the wall clock; 0 if the table keeps no records yet. */
     long lastUseOf(Lock lock) {
         return lock.usedUtcMillis == 0 ? since.utcMillis() : lock.usedUtcMillis;
     }
 
+    /** The last use on the wall clock; 0 if the channel is in use, or the table keeps no records yet. */
+    long unusedSince(Channel channel) {
+        return channel.isInUse() ? 0 : lastUseOf(channel).utcMillis();
+    }
+
+    /** The last use on the wall clock; 0 if the lock is in use, or the table keeps no records yet. */
+    long unusedSince(Lock lock) {
+        return lock.isInUse() ? 0 : lastUseOf(lock);
+    }
+
     boolean wasUsedAfter(long utcMillis, Channel channel) {
         return channel.isInUse() || lastUseOf(channel).utcMillis() > utcMillis;
+    }
+
+    boolean wasUsedAfter(long utcMillis, Lock lock) {
+        return lock.isInUse() || lastUseOf(lock) > utcMillis;
     }
 
     boolean hasRules() {

@@ -109,7 +109,7 @@ final class Lock implements Deadline.Subject {
     @Nullable
     HoldRemainder remainder;
 
-    /** When the lock was last set or last lost an owner; 0 if that was before the table {@linkplain ChannelUses recorded uses}. */
+    /** When the lock was last set, or lost an owner or a waiter; 0 if that was before the table {@linkplain ChannelUses recorded uses}. */
     long usedUtcMillis;
 
     /** The user who had the lock before an event, and why that user lost it; see {@link LockEvent}. */
@@ -181,9 +181,14 @@ final class Lock implements Deadline.Subject {
         return found;
     }
 
+    /** Whether the lock has an owner or a waiter, or is kept. */
+    boolean isInUse() {
+        return !isFree() || queue.size() > 0;
+    }
+
     /** Whether the lock is temporary, free and without waiters. */
     boolean isUnused() {
-        return isTemporary && isFree() && queue.size() == 0;
+        return isTemporary && !isInUse();
     }
 
     /** Makes a temporary lock permanent. */
@@ -220,7 +225,7 @@ final class Lock implements Deadline.Subject {
         context.touch(this);
     }
 
-    private void markUsed(ApplyContext context) {
+    void markUsed(ApplyContext context) {
         if (context.knows(FormatVersion.LAST_USE)) {
             usedUtcMillis = context.moment.utcMillis();
             channel.markUsed(context);

@@ -390,6 +390,12 @@ public final class LockTable {
         return lock == null ? null : Views.queue(lock, waitersMax, nowMillis);
     }
 
+    /** Whether the lock exists, and only its host decides who gets it. */
+    public boolean isModerated(ChannelKey channelKey, String lockName) {
+        Lock lock = channels.findLock(channelKey, lockName);
+        return lock != null && lock.limits.isModerated();
+    }
+
     /** @return the queue position of each online waiter that has asked to be told its position */
     public List<QueueView.WaiterPosition> waiterPositions(ChannelKey channelKey, String lockName) {
         Lock lock = channels.findLock(channelKey, lockName);

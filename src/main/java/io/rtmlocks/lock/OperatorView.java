@@ -51,12 +51,46 @@ public final class OperatorView {
             String text,
             boolean isLoose,
             boolean heldOnly,
+            Selection selection,
             @Nullable LockRef after,
             int entriesMax) {}
 
-    /** A channel in a list; {@code seq} is the number of its last lock event. */
-    public record ChannelSummary(ChannelKey channel, int locks, int held, int waiters, int storageKeys, long seq)
+    /**
+     * A channel in a list.
+     *
+     * @param seq the number of its last lock event
+     * @param bytes the estimated memory of its locks and storage
+     * @param usedUtcMillis its last use; 0 if it is in use, or the time is unknown
+     */
+    public record ChannelSummary(
+            ChannelKey channel,
+            int locks,
+            int held,
+            int waiters,
+            int storageKeys,
+            long seq,
+            long bytes,
+            long usedUtcMillis)
             implements Described {
+
+        static ChannelSummary of(Channel channel, ChannelUses uses) {
+            int held = 0;
+            int waiters = 0;
+            for (Lock lock : channel.locks.values()) {
+                held += lock.isFree() ? 0 : 1;
+                waiters += lock.queue.size();
+            }
+            return new ChannelSummary(
+                    channel.key,
+                    channel.locks.size(),
+                    held,
+                    waiters,
+                    channel.metadata.items().size(),
+                    channel.seq,
+                    StateBytes.of(channel),
+                    uses.unusedSince(channel));
+        }
+
         @Override
         public void describe(FieldWriter out) {
             out.channel(channel)
@@ -64,7 +98,9 @@ public final class OperatorView {
                     .number("held", held)
                     .number("waiters", waiters)
                     .number("storageKeys", storageKeys)
-                    .number("seq", seq);
+                    .number("seq", seq)
+                    .number("bytes", bytes)
+                    .optionalNumber("lastUsed", usedUtcMillis);
         }
     }
 
@@ -72,21 +108,33 @@ public final class OperatorView {
      * A lock in a list.
      *
      * @param takenBy the user who took the lease, if the lock's first grant is leased; otherwise empty
+     * @param creator the user who created a permanent lock; empty for a temporary one, or if the user is unknown
+     * @param usedUtcMillis its last use; 0 if it is in use, or the time is unknown
      */
-    public record LockSummary(ChannelKey channel, LockView lock, String takenBy) implements Described {
+    public record LockSummary(
+            ChannelKey channel, LockView lock, String takenBy, boolean isTemporary, String creator, long usedUtcMillis)
+            implements Described {
 
         /** @param nowMillis the monotonic time, null to leave out countdowns */
-        static LockSummary of(Lock lock, @Nullable Long nowMillis) {
+        static LockSummary of(Lock lock, ChannelUses uses, @Nullable Long nowMillis) {
             Grant grant = lock.firstGrant();
             return new LockSummary(
                     lock.channelKey(),
                     Views.lock(lock, null, null, nowMillis),
-                    grant == null ? "" : takerOf(grant.terms));
+                    grant == null ? "" : takerOf(grant.terms),
+                    lock.isTemporary(),
+                    lock.isTemporary() ? "" : lock.creator,
+                    uses.unusedSince(lock));
         }
 
         @Override
         public void describe(FieldWriter out) {
-            out.channel(channel).fieldsOf(lock).optionalText("takenBy", takenBy);
+            out.channel(channel)
+                    .fieldsOf(lock)
+                    .optionalText("takenBy", takenBy)
+                    .optionalFlag("temporary", isTemporary)
+                    .optionalText("createdBy", creator)
+                    .optionalNumber("lastUsed", usedUtcMillis);
         }
     }
 
@@ -173,6 +221,15 @@ public final class OperatorView {
         return table.version() >= FormatVersion.GUARDED_REVOCATIONS;
     }
 
+    /** Whether the table knows when its channels and locks were last used. Until all nodes are upgraded, it does not. */
+    public boolean recordsUses() {
+        return table.version() >= FormatVersion.LAST_USE;
+    }
+
+    public TableWalk walk() {
+        return new TableWalk(table);
+    }
+
     public int channels() {
         return table.channels.nonEmpty().size();
     }
@@ -195,8 +252,8 @@ public final class OperatorView {
 
     private Listing channels(ListQuery query, Predicate<Channel> filter) {
         return new Listing(query, (channel, listing) -> {
-            if (listing.text.matches(channel) && filter.test(channel)) {
-                listing.offer(new LockRef(channel.key, ""), () -> summary(channel));
+            if (listing.text.matches(channel) && filter.test(channel) && query.selection.matches(channel, table.uses)) {
+                listing.offer(new LockRef(channel.key, ""), () -> ChannelSummary.of(channel, table.uses));
             }
         });
     }
@@ -219,22 +276,6 @@ public final class OperatorView {
         return new UserSearch(table, 0, userIds);
     }
 
-    private static ChannelSummary summary(Channel channel) {
-        int held = 0;
-        int waiters = 0;
-        for (Lock lock : channel.locks.values()) {
-            held += lock.isFree() ? 0 : 1;
-            waiters += lock.queue.size();
-        }
-        return new ChannelSummary(
-                channel.key,
-                channel.locks.size(),
-                held,
-                waiters,
-                channel.metadata.items().size(),
-                channel.seq);
-    }
-
     public Listing locks(ListQuery query) {
         return locks(query, lock -> true);
     }
@@ -252,8 +293,8 @@ public final class OperatorView {
     private Listing locks(ListQuery query, Predicate<Lock> filter) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((!lock.isFree() || !query.heldOnly) && filter.test(lock) && listing.text.matches(lock)) {
-                    listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, null));
+                if ((!lock.isFree() || !query.heldOnly) && filter.test(lock) && listing.text.matches(lock) && query.selection.matches(lock, table.uses)) {
+                    listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, table.uses, null));
                 }
             }
         });
@@ -328,7 +369,7 @@ public final class OperatorView {
         Grant grant = lock.firstGrant();
         Deadline removal = grant == null ? lock.removal : null;
         return new LockDetail(
-                LockSummary.of(lock, nowMillis),
+                LockSummary.of(lock, table.uses, nowMillis),
                 grant == null
                         ? null
                         : sessionSummary(grant.session, grant.terms, grant.isOnline(), grant.sinceUtcMillis, ""),

@@ -106,6 +106,13 @@ final class OrderedMap<K, V> implements Iterable<V> {
         return new Cursor();
     }
 
+    /** An iterator that begins at this key, or at the first entry if the map does not have the key. */
+    Iterator<V> iteratorFrom(K key) {
+        Cursor cursor = new Cursor();
+        cursor.position = nodes.getOrDefault(key, first);
+        return cursor;
+    }
+
     /** @param stateOf captures the current state of a value as an immutable object */
     <S> Copy<S> copy(Function<V, S> stateOf) {
         Copy<S> copy = new Copy<>(stateOf);

@@ -91,6 +91,11 @@ final class Releases {
             context.reject(session, Rejections.busy(lock));
         } else if (request.fencingToken() != 0 && !isLatest(lock, request.fencingToken())) {
             context.reject(session, Rejections.staleToken(lock, request.fencingToken()));
+        } else if (request.unusedSinceUtcMillis() != 0
+                && context.uses.wasUsedAfter(request.unusedSinceUtcMillis(), lock)) {
+            context.reject(
+                    session,
+                    Rejection.of(Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY, "the lock has been used since"));
         } else {
             lock.remove(
                     session, () -> context.reply(session, new Reply.Removed(lock.channelKey(), lock.name())), context);

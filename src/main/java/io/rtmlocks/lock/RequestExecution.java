@@ -94,6 +94,7 @@ final class RequestExecution {
             context.reject(session, otherKind);
             return;
         }
+        lock.markUsed(context);
         if (!request.isTemporary()) {
             lock.makePermanent(context);
         }

@@ -102,6 +102,15 @@ public final class StateBytes {
         return CHANNEL + TextBytes.of(key.name());
     }
 
+    /** A channel with its locks and storage, but without grants and waits. */
+    static long of(Channel channel) {
+        long locks = channel.locks.values().stream().mapToLong(StateBytes::of).sum();
+        long items = channel.metadata.items().entrySet().stream()
+                .mapToLong(each -> item(each.getKey(), each.getValue()))
+                .sum();
+        return channel(channel.key) + locks + items;
+    }
+
     static long of(Lock lock) {
         return lock(lock.name(), lock.creator);
     }

@@ -319,9 +319,9 @@ final class Waiter {
         for (Lock each : locks) {
             each.queue.remove(this);
             each.recountUnused();
+            each.markUsed(context);
         }
         session.removeWaiter(this);
-        lock.channel().markUsed(context);
         context.deadlines.cancel(timeout);
         context.deadlines.cancel(offlineTimeout);
         endTakeOver(context);

@@ -53,6 +53,7 @@ public final class LockHistory {
     }
 
     void addPublished(List<Effect> effects) {
+        Effect.ChannelRemoved removal = null;
         for (Effect effect : effects) {
             if (effect instanceof Effect.LockEventPublished published) {
                 LockEvent event = published.event();
@@ -60,8 +61,44 @@ public final class LockHistory {
             } else if (effect instanceof Effect.HoldEnded ended) {
                 Hold hold = ended.hold();
                 add(hold, recordsOf(hold.channel(), hold.lockName()).holds, LockHistory::bytesOf);
+                if (removal != null && removal.channel().equals(hold.channel())) {
+                    addLoss(hold, removal);
+                }
+            } else if (effect instanceof Effect.ChannelRemoved removed) {
+                removal = removed;
             }
         }
+    }
+
+    /** The removal of a channel publishes no lock events, so the history of a held lock would end with its grant. */
+    private void addLoss(Hold hold, Effect.ChannelRemoved removal) {
+        Deque<LockEvent> events = recordsOf(hold.channel(), hold.lockName()).events;
+        if (events.isEmpty() || events.getLast().seq() != removal.seq()) {
+            add(lossOf(hold, removal), events, LockHistory::bytesOf);
+        }
+    }
+
+    private static LockEvent lossOf(Hold hold, Effect.ChannelRemoved removed) {
+        return new LockEvent(
+                LockEvent.Type.REMOVED,
+                hold.channel(),
+                hold.lockName(),
+                "",
+                0,
+                hold.fencingToken(),
+                "",
+                hold.userId(),
+                LockEvent.Cause.CHANNEL_REMOVED,
+                removed.seq(),
+                removed.storage().utcMillis(),
+                hold.isShared(),
+                0,
+                List.of(),
+                null,
+                null,
+                0,
+                "",
+                null);
     }
 
     private Records recordsOf(ChannelKey channel, String lockName) {

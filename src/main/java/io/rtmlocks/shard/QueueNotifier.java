@@ -69,7 +69,9 @@ final class QueueNotifier {
     }
 
     private WaitEstimate estimateOf(LockRef key) {
-        return WaitEstimate.of(history.transitionsOf(key.channel(), key.lockName()), utcMillis.getAsLong());
+        return table.isModerated(key.channel(), key.lockName())
+                ? WaitEstimate.NONE
+                : WaitEstimate.of(history.transitionsOf(key.channel(), key.lockName()), utcMillis.getAsLong());
     }
 
     private void sendPosition(QueueView.WaiterPosition waiter, WaitEstimate estimate) {

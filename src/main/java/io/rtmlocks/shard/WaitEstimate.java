@@ -11,7 +11,7 @@ import java.util.List;
  *
  * <p>There is no estimate when it would be unreliable: when the lock has been held fewer than {@value #HOLDS_MIN} times before, when the
  * upper quartile of the hold times is more than {@value #SPREAD_MAX} times the lower one, when the present owner has held the lock longer
- * than any recent owner, and for a shared lock.
+ * than any recent owner, and for a shared or a moderated lock.
  *
  * @param typicalMillis the median hold time
  * @param leftMillis how much longer the present owner is expected to hold the lock
@@ -22,7 +22,7 @@ record WaitEstimate(long typicalMillis, long leftMillis, long validMillis) {
     private static final int HOLDS_MIN = 3;
     private static final int HOLDS_MAX = 10;
     private static final int SPREAD_MAX = 4;
-    private static final WaitEstimate NONE = new WaitEstimate(0, 0, 0);
+    static final WaitEstimate NONE = new WaitEstimate(0, 0, 0);
 
     /** @param transitions the events of the lock, the oldest first */
     static WaitEstimate of(List<LockEvent> transitions, long nowUtcMillis) {

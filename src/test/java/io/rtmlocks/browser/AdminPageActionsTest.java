@@ -82,6 +82,55 @@ class AdminPageActionsTest {
     }
 
     @Test
+    void removalOfAChannel_saysWhatIsLost_andSparesSomebodyWhoCameMeanwhile() throws IOException {
+        TestClient alice = node.login("alice");
+        alice.callLock("setLock", "l");
+        Page page = pages.open(port, "");
+        assertThat(page.locator("#channels td[data-label='Last used']")).containsText("ago");
+        page.getByLabel("Unused for").selectOption("3600");
+        assertThat(page.locator("#channels")).containsText("No matching channels.");
+        assertThat(page.locator("#channels tbody tr")).hasCount(0);
+        page.getByLabel("Unused for").selectOption("");
+        page.getByLabel("Remove channel c").click();
+        assertThat(page.locator("#confirm-text")).containsText("This deletes 1 lock and 0 storage keys, and cannot be undone.");
+
+        alice.callLock("acquireLock", "l");
+        confirm(page);
+
+        assertThat(page.locator("#confirm-text")).containsText("has been used in the meantime");
+        page.getByText("Cancel").click();
+        assertThat(page.locator("#channels td[data-label='Last used']")).hasText("now");
+        PageChecks.takeScreenshot(page, "admin-channels");
+        assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+        page.getByLabel("Remove channel c").click();
+        assertThat(page.locator("#confirm-text")).containsText("1 held lock is lost");
+        confirm(page);
+
+        assertThat(alice.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("CHANNEL_REMOVED");
+        assertThat(page.locator("#actions td[data-label=Result]").first()).hasText("done: 1 lock and 0 keys deleted");
+        page.navigate(AdminPages.url(port) + "#/lock/MESSAGE/c/l");
+        assertThat(page.locator("#lock td[data-label=Ended]")).hasText("the channel was removed");
+        assertThat(page.locator("#lock td[data-label=What]").first()).hasText("removed with its channel, alice lost it");
+    }
+
+    @Test
+    void moderatedLock_isShownWithItsCreator_andIsNotPromisedToAWaiter() {
+        TestClient host = node.login("host");
+        host.callLock("setLock", "stage", "moderated", true);
+        node.login("alice").queueFor("stage");
+        node.login("bob").queueFor("stage");
+        Page page = pages.open(port, "user/host");
+        assertThat(page.locator("#created td[data-label=Owner]")).hasText("free, moderated");
+        host.callLock("admitWaiter", "stage", "userId", "alice");
+
+        page.locator("#created").getByText("stage").click();
+        assertThat(page.locator("#lock .facts")).containsText("permanent, created by host. Moderated");
+        page.getByText("Revoke …").click();
+
+        assertThat(page.locator("#confirm-text")).containsText("The lock stays free until a host admits a waiter.");
+    }
+
+    @Test
     void sharedLock_isRevokedFromAnyOneOwnerOrFromAll() throws IOException {
         TestClient alice = share("alice");
         TestClient bob = share("bob");

@@ -58,8 +58,8 @@ class LocksCommandTest {
         assertThat(run("locks", "list")).isZero();
         assertThat(out.toString().lines().toList()).hasSize(3).satisfies(lines -> {
             assertThat(lines.get(0)).startsWith("LOCK ");
-            assertThat(lines.get(1)).matches("c/free one +- +- +0 +-");
-            assertThat(lines.get(2)).matches("c/held +alice +20\\d\\d-\\S+Z +0 +\\d+");
+            assertThat(lines.get(1)).matches("c/free one +- +- +0 +- +alice +20\\S+Z");
+            assertThat(lines.get(2)).matches("c/held +alice +20\\d\\d-\\S+Z +0 +\\d+ +\\S+ +now");
         });
         assertThat(err.toString()).isEmpty();
     }
@@ -264,9 +264,10 @@ class LocksCommandTest {
 
         assertThat(out.toString().lines().toList())
                 .satisfiesExactly(
-                        line -> assertThat(line).isEqualTo("lock       c/seat 1"),
-                        line -> assertThat(line).isEqualTo("ttl        20 s"),
-                        line -> assertThat(line).isEqualTo("max hold   900 s"),
+                        line -> assertThat(line).isEqualTo("lock        c/seat 1"),
+                        line -> assertThat(line).isEqualTo("ttl         20 s"),
+                        line -> assertThat(line).isEqualTo("max hold    900 s"),
+                        line -> assertThat(line).isEqualTo("created by  alice"),
                         line -> assertThat(line)
                                 .matches("owner +alice since 20\\S+Z, fencing token \\d+, says \"pays\""),
                         line -> assertThat(line).matches("session +\\S+ at node-1"),

@@ -53,7 +53,7 @@ class UsersCommandTest {
                 .hasSize(2)
                 .last()
                 .asString()
-                .matches("\\. +MESSAGE +0 +0 +0 +1");
+                .matches("\\. +MESSAGE +0 +0 +0 +1 +\\d+ +20.*Z");
         run("channels delete-storage .");
         assertThat(run("channels list").lines()).hasSize(2).last().asString().startsWith("c ");
 

@@ -247,6 +247,31 @@ class EffectRouterTest {
         assertThat(router.nextFlushMillis(20_000)).isEqualTo(Long.MAX_VALUE);
     }
 
+    @Test
+    void waiterOfAModeratedLock_getsNoEstimate() {
+        run(new Command.SessionOnline("s", 1, "host", "g0"));
+        run(new Command.SessionOnline("waiter", 1, "bob", "g0"));
+        run(new Command.SessionOnline("speaker", 1, "carol", "g0"));
+        run(new Command.ClientRequest(
+                new Caller("s", 1, 1), new Request.SetLock(CHANNEL, "stage", 0, false, false, 0, 0, 0, false, 1)));
+        for (long id = 2; id <= 8; id += 2) {
+            run(new Command.ClientRequest(new Caller("speaker", 1, id), Requests.acquire(CHANNEL, "stage", true, 0)));
+            run(new Command.ClientRequest(new Caller("s", 1, id), new Request.AdmitWaiter(CHANNEL, "stage", "carol")));
+            if (id < 8) {
+                utcMillis += 20_000;
+                run(new Command.ClientRequest(new Caller("speaker", 1, id + 1), Requests.release(CHANNEL, "stage")));
+            }
+        }
+        assertThat(WaitEstimate.of(history.transitionsOf(CHANNEL, "stage"), utcMillis).millisAt(1))
+                .as("what the history alone suggests")
+                .isEqualTo(20_000);
+        sentEffects.clear();
+
+        run(new Command.ClientRequest(new Caller("waiter", 1, 1), Requests.acquire(CHANNEL, "stage", true, 0)));
+
+        assertThat(sentEstimates()).containsExactly(0L);
+    }
+
     private List<Long> sentEstimates() {
         return sentEffects.stream()
                 .filter(Effect.PositionReported.class::isInstance)

@@ -153,6 +153,7 @@ final class OperatorRun {
         call(NODE_A, "alice", "PUT", "room/locks/seat-12", "{}");
         call(NODE_A, "alice", "POST", "room/leases", "{\"lockName\":\"seat-12\",\"seconds\":600}");
         on(NODE_A, "runbook", "--sort bytes");
+        on(NODE_A, "runbook", "channels prune");
         expect(on(NODE_A, "runbook", "locks revoke"), "alice");
         on(NODE_A, "runbook", "webhooks refused");
 
@@ -163,6 +164,7 @@ final class OperatorRun {
         on(NODE_A, "abusive-user", "--reason");
         on(NODE_A, "abusive-user", "--ban");
         expect(on(NODE_A, "abusive-user", "delete-storage"), "\"spam\"");
+        on(NODE_A, "abusive-user", "locks prune");
         on(NODE_A, "abusive-user", "users list", text -> text + "rtm-locks users unblock mallory");
 
         on(NODE_A, "cluster", "nodes list");

@@ -62,7 +62,7 @@ public record LockEvent(
         MAX_HOLD,
         @Since(15)
         DEADLINE,
-        /** No event has this cause, because subscribers get a snapshot instead. */
+        /** Subscribers get a snapshot instead of an event with this cause. */
         @Since(22)
         CHANNEL_REMOVED;
 

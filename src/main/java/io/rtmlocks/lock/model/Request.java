@@ -354,12 +354,19 @@ public sealed interface Request {
     /**
      * @param onlyIfFree reject the request while the lock has an owner
      * @param fencingToken the token of a current grant or, if the lock is free, of its latest grant; 0 for any
+     * @param unusedSinceUtcMillis reject the request if the lock has an owner or a waiter, or was used after this time; 0 for no check
      */
     record RemoveLock(
             ChannelKey channel,
             String lockName,
             boolean onlyIfFree,
-            @Since(22) long fencingToken) implements Request {
+            @Since(22) long fencingToken,
+            @Since(22) long unusedSinceUtcMillis)
+            implements Request {
+
+        public RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree, long fencingToken) {
+            this(channel, lockName, onlyIfFree, fencingToken, 0);
+        }
 
         public RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree) {
             this(channel, lockName, onlyIfFree, 0);

@@ -57,6 +57,7 @@ public final class Admin implements Handler<HttpServerRequest> {
     private final NodeQueries nodes;
     private final ClusterView cluster;
     private final LockActions lockActions;
+    private final Pruning pruning;
     private final NodeActions nodeActions;
     private final Users users;
     private final IdentityActions identity;
@@ -78,6 +79,7 @@ public final class Admin implements Handler<HttpServerRequest> {
                         node, shards, new UserUsage(config, node, bus.shared().stateBudget()), auditLog, activity));
         this.cluster = new ClusterView(config, node, bus, nodes);
         this.lockActions = new LockActions(cluster);
+        this.pruning = new Pruning(cluster);
         this.nodeActions = new NodeActions(node, cluster, nodes);
         this.users = new Users(node, nodes);
         this.identity = new IdentityActions(vertx, node);
@@ -178,10 +180,12 @@ public final class Admin implements Handler<HttpServerRequest> {
     }
 
     private Future<JsonObject> execute(AdminRequest request) {
+        long nowMillis = utcMillis.getAsLong();
+        boolean ofLocks = request.route().selectsLocks();
         return switch (request.route()) {
             case NODES -> cluster.nodes();
             case SHARDS -> cluster.shards();
-            case CHANNELS -> cluster.channels(request.listFilter());
+            case CHANNELS -> cluster.channels(request.listFilter(nowMillis));
             case ATTENTION -> cluster.attention();
             case ACTIVITY -> cluster.activity();
             case USERS -> users.largest(request.userOrder(), request.limit());
@@ -191,7 +195,13 @@ public final class Admin implements Handler<HttpServerRequest> {
                 users.signOut(request.userId(), request.banSeconds(), request.revocation(), request.isForced());
             case UNBLOCK -> users.unblock(request.userId());
             case DELETE_STORAGE -> cluster.deleteStorage(request.channel());
-            case LOCKS -> cluster.locks(request.listFilter());
+            case REMOVE_CHANNEL ->
+                cluster.removeChannel(request.channel(), request.isForced() ? 0 : request.unusedSince(nowMillis));
+            case UNUSED_CHANNELS, UNUSED_LOCKS ->
+                pruning.find(ofLocks, request.selectionOfUnused(nowMillis), request.pruningCursor());
+            case PRUNE_CHANNELS, PRUNE_LOCKS ->
+                pruning.remove(ofLocks, request.selectionToRemove(nowMillis), request.pruningCursor());
+            case LOCKS -> cluster.locks(request.listFilter(nowMillis));
             case LOCK -> cluster.lock(request.lock());
             case ACTIONS -> cluster.actions();
             case REVOKE -> lockActions.revoke(request.lock(), request.body());

@@ -3,10 +3,14 @@ package io.rtmlocks.node.admin;
 
 import io.rtmlocks.cluster.InitRequest;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.lock.Selection;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.shard.LeaderWebhooks;
+import io.rtmlocks.wire.LockPath;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
 import io.vertx.core.Future;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiMap queryParameters, JsonObject body) {
 
     static final int BODY_BYTES_MAX = 4_096;
+    static final String WRONG_CURSOR = "after must be the value of next in a previous reply";
     private static final long BODY_MILLIS_MAX = 5_000;
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 500;
+    private static final int PATTERN_LENGTH_MAX = 1_024;
     private static final String NAME_IN_QUERY = "_";
-    private static final List<String> LIST_PARAMETERS =
-            List.of("channel", "channelType", "contains", "find", "held", "writtenBy", "awaitedBy", "after", "limit");
+    private static final List<String> LIST_PARAMETERS = List.of(
+            "channel", "channelType", "contains", "find", "held", "writtenBy", "awaitedBy", "match", "unusedForSeconds", "minBytes", "createdBy", "after", "limit");
 
     /**
      * Reads the body of a request, with a limit for its size and for the time it takes.
@@ -176,10 +183,16 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
             throw AdminException.badRequest(
                     "the body has unknown fields; the allowed fields are " + (allowed.isEmpty() ? "none" : allowed));
         }
-        List.of("owner", "revokedBy", "userId", "sessionId").forEach(this::checkName);
+        List.of("owner", "revokedBy", "userId", "sessionId", "createdBy").forEach(this::checkName);
         checkMessage("reason");
         checkToken("fencingToken", 1);
         checkToken("maxFencingToken", 0);
+        checkToken("unusedSince", 1);
+        for (String field : List.of("match", "createdBy", "after")) {
+            if (body.containsKey(field) && !(body.getValue(field) instanceof String)) {
+                throw AdminException.badRequest(field + " is not a string");
+            }
+        }
         if (route == AdminRoute.DISCONNECT
                 && (body.getValue("userId") == null) == (body.getValue("sessionId") == null)) {
             throw AdminException.badRequest("the body needs either userId or sessionId");
@@ -214,7 +227,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     }
 
     /** The query of a list, as the parameters that {@link NodeQuery#listFilter} reads. */
-    JsonObject listFilter() {
+    JsonObject listFilter(long nowUtcMillis) {
         checkQuery(LIST_PARAMETERS);
         String author = queryParameters.get("writtenBy");
         if (author != null && route != AdminRoute.CHANNELS) {
@@ -228,15 +241,89 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         if (isLoose && queryParameters.contains("contains")) {
             throw AdminException.badRequest("use either contains or find");
         }
-        return new JsonObject()
-                .put("in", onlyChannel())
+        Selection selection = selectionInQuery(nowUtcMillis);
+        JsonObject filter =
+                selection.equals(Selection.ALL) ? new JsonObject() : JsonObject.of("selection", NodeQuery.encode(selection));
+        return filter.put("in", onlyChannel())
                 .put("contains", isLoose ? PastedText.trim(searchText("find")) : searchText("contains"))
                 .put("loose", isLoose)
                 .put("held", booleanParameter("held"))
                 .put("writtenBy", author == null ? null : legalName("writtenBy", author))
                 .put("awaitedBy", waiter == null ? null : legalName("awaitedBy", waiter))
-                .put("after", cursor())
+                .put("after", cursor(queryParameters.get("after")))
                 .put("limit", limit());
+    }
+
+    private Selection selectionInQuery(long nowUtcMillis) {
+        String creator = queryParameters.get("createdBy");
+        if (creator != null && !route.selectsLocks()) {
+            throw AdminException.badRequest("only locks can be selected with createdBy");
+        }
+        if (queryParameters.contains("minBytes") && route.selectsLocks()) {
+            throw AdminException.badRequest("only channels can be selected with minBytes");
+        }
+        long unusedMillis = TimeUnit.SECONDS.toMillis(positiveParameter("unusedForSeconds"));
+        return new Selection(
+                pattern(Objects.requireNonNullElse(queryParameters.get("match"), "*")),
+                unusedMillis == 0 ? 0 : Math.max(1, nowUtcMillis - unusedMillis),
+                positiveParameter("minBytes"),
+                creator == null ? "" : legalName("createdBy", creator));
+    }
+
+    /** What a search for unused channels or locks selects. */
+    Selection selectionOfUnused(long nowUtcMillis) {
+        checkQuery(List.of("match", "unusedForSeconds", "createdBy", "after"));
+        if (!queryParameters.contains("unusedForSeconds")) {
+            throw AdminException.badRequest("the query needs unusedForSeconds");
+        }
+        return selectionInQuery(nowUtcMillis);
+    }
+
+    /** What a removal of unused channels or locks selects. Neither condition has a default, so that none can be forgotten. */
+    Selection selectionToRemove(long nowUtcMillis) {
+        if (!queryParameters.isEmpty() || !body.containsKey("match") || !body.containsKey("unusedSince")) {
+            throw AdminException.badRequest("the request needs match and unusedSince in its body, and takes no query");
+        }
+        return new Selection(
+                pattern(body.getString("match")), unusedSince(nowUtcMillis), 0, body.getString("createdBy", ""));
+    }
+
+    /** @return 0 if the body has no such guard */
+    long unusedSince(long nowUtcMillis) {
+        long utcMillis = body.getLong("unusedSince", 0L);
+        if (utcMillis >= nowUtcMillis) {
+            throw AdminException.badRequest("unusedSince must be in the past");
+        }
+        return utcMillis;
+    }
+
+    private LockPattern pattern(String text) {
+        if (text.isEmpty() || text.length() > PATTERN_LENGTH_MAX) {
+            throw AdminException.badRequest("match must have from 1 to " + PATTERN_LENGTH_MAX + " characters");
+        }
+        try {
+            return route.selectsLocks() ? LockPath.pattern(text) : LockPattern.allLocksOf(Glob.parse(text));
+        } catch (IllegalArgumentException e) {
+            throw AdminException.badRequest("match: " + e.getMessage());
+        }
+    }
+
+    /** @return 0 if the query does not have the parameter */
+    private long positiveParameter(String name) {
+        String value = queryParameters.get(name);
+        if (value != null && !value.matches("[1-9][0-9]{0,17}")) {
+            throw AdminException.badRequest(name + " must be a whole number of at least 1");
+        }
+        return value == null ? 0 : Long.parseLong(value);
+    }
+
+    Pruning.Cursor pruningCursor() {
+        String value = route.changesState() ? body.getString("after") : queryParameters.get("after");
+        String[] parts = Objects.requireNonNullElse(value, "0").split("/", 2);
+        if (!parts[0].matches("[0-9]{1,6}")) {
+            throw AdminException.badRequest(WRONG_CURSOR);
+        }
+        return new Pruning.Cursor(Integer.parseInt(parts[0]), parts.length == 1 ? null : cursor(parts[1]));
     }
 
     private @Nullable JsonObject onlyChannel() {
@@ -276,14 +363,13 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return Integer.parseInt(value);
     }
 
-    private @Nullable JsonObject cursor() {
-        String value = queryParameters.get("after");
+    private static @Nullable JsonObject cursor(@Nullable String value) {
         if (value == null) {
             return null;
         }
         String[] parts = value.split("/", -1);
         if (parts.length != 3) {
-            throw AdminException.badRequest("after must be the value of next in a previous reply");
+            throw AdminException.badRequest(WRONG_CURSOR);
         }
         return NodeQuery.position(
                 new ChannelKey(channelType(parts[1]), legalName("after", AdminRoute.urlDecode(parts[0]))),
@@ -317,7 +403,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
                 .put("who", operator)
                 .put("from", remoteAddress)
                 .put("target", target());
-        for (String field : List.of("revokedBy", "reason", "banSeconds", "force")) {
+        for (String field : List.of("revokedBy", "reason", "banSeconds", "force", "createdBy", "unusedSince")) {
             if (body.getValue(field) != null) {
                 details.put(field, body.getValue(field));
             }
@@ -334,7 +420,8 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
                         ? "user " + body.getString("userId")
                         : "session " + body.getString("sessionId");
             case SIGN_OUT, UNBLOCK -> "user " + pathParameter("userId");
-            case DELETE_STORAGE -> pathParameter("channelType") + " " + pathParameter("channel");
+            case PRUNE_CHANNELS, PRUNE_LOCKS -> body.getString("match");
+            case DELETE_STORAGE, REMOVE_CHANNEL -> pathParameter("channelType") + " " + pathParameter("channel");
             case SKIP_EVENT, RESEND_EVENT -> "webhook " + pathParameter("webhook") + " " + pathParameter("eventId");
             case INIT, RESUME_GRANTS -> "cluster";
             default -> "node " + node();

@@ -18,6 +18,8 @@ enum AdminRoute {
     CHANNELS(HttpMethod.GET, "channels"),
     LOCKS(HttpMethod.GET, "locks"),
     LOCK(HttpMethod.GET, "locks/{channelType}/{channel}/{lockName}"),
+    UNUSED_CHANNELS(HttpMethod.GET, "unused/channels"),
+    UNUSED_LOCKS(HttpMethod.GET, "unused/locks"),
     ATTENTION(HttpMethod.GET, "attention"),
     ACTIVITY(HttpMethod.GET, "activity"),
     USERS(HttpMethod.GET, "users"),
@@ -38,6 +40,9 @@ enum AdminRoute {
     SIGN_OUT(HttpMethod.POST, "users/{userId}/sign-out", "banSeconds", "reason", "revokedBy", "force"),
     UNBLOCK(HttpMethod.POST, "users/{userId}/unblock"),
     DELETE_STORAGE(HttpMethod.POST, "channels/{channelType}/{channel}/delete-storage"),
+    REMOVE_CHANNEL(HttpMethod.POST, "channels/{channelType}/{channel}/remove", "unusedSince", "force"),
+    PRUNE_CHANNELS(HttpMethod.POST, "unused/channels/remove", "match", "unusedSince", "after"),
+    PRUNE_LOCKS(HttpMethod.POST, "unused/locks/remove", "match", "createdBy", "unusedSince", "after"),
     SKIP_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/skip"),
     RESEND_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/resend"),
     DRAIN(HttpMethod.POST, "nodes/{node}/drain", "force"),
@@ -115,6 +120,11 @@ enum AdminRoute {
 
     List<String> bodyFields() {
         return bodyFields;
+    }
+
+    /** Whether the route lists or removes several locks. */
+    boolean selectsLocks() {
+        return this == LOCKS || this == UNUSED_LOCKS || this == PRUNE_LOCKS;
     }
 
     boolean changesState() {

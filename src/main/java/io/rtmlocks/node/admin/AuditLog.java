@@ -35,7 +35,7 @@ final class AuditLog {
     /** What to record of a successful action's reply: whether the action changed anything, and whom it affected. */
     static JsonObject outcomeOf(JsonObject reply) {
         JsonObject outcome = JsonObject.of("result", reply.getBoolean("changed", true) ? "done" : "nothing changed");
-        Stream.of("owner", "holderCount", "userId", "known")
+        Stream.of("owner", "holderCount", "userId", "known", "removedLocks", "removedKeys", "removed", "kept")
                 .filter(reply::containsKey)
                 .forEach(field -> outcome.put(field, reply.getValue(field)));
         return outcome;

@@ -196,11 +196,13 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     Future<JsonObject> channels(JsonObject filter) {
-        return list(filter.getString("writtenBy") == null ? Kind.CHANNELS : Kind.CHANNELS_OF_AUTHOR, filter);
+        Kind kind = filter.getString("writtenBy") == null ? Kind.CHANNELS : Kind.CHANNELS_OF_AUTHOR;
+        return list("channels", filter.containsKey("selection") ? Kind.SELECTED_CHANNELS : kind, filter);
     }
 
     Future<JsonObject> locks(JsonObject filter) {
-        return list(filter.getString("awaitedBy") == null ? Kind.LOCKS : Kind.LOCKS_OF_WAITER, filter);
+        Kind kind = filter.getString("awaitedBy") == null ? Kind.LOCKS : Kind.LOCKS_OF_WAITER;
+        return list("locks", filter.containsKey("selection") ? Kind.SELECTED_LOCKS : kind, filter);
     }
 
     /** The locks in a deadlock, those with the longest queues, and those that have been held longest, with waiters and at all. */
@@ -242,13 +244,12 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /** Lists channels or locks. Requests one entry more than it returns, to know whether there is another page. */
-    private Future<JsonObject> list(Kind kind, JsonObject filter) {
+    private Future<JsonObject> list(String name, Kind kind, JsonObject filter) {
         int limit = filter.getInteger("limit");
         JsonObject onlyChannel = filter.getJsonObject("in");
         IntPredicate isNeeded = shard -> onlyChannel == null || shard == shardOf(onlyChannel);
         boolean isLoose = filter.getBoolean("loose", false)
                 && !filter.getString("contains").isEmpty();
-        String name = kind == Kind.LOCKS || kind == Kind.LOCKS_OF_WAITER ? "locks" : "channels";
         return queries.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
                 .map(replies -> {
                     Gaps unled = replies.ofShards(isNeeded);
@@ -278,7 +279,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /** The position of an entry; the next page begins after it. */
-    private static String cursor(JsonObject entry) {
+    static String cursor(JsonObject entry) {
         return AdminRoute.urlEncode(entry.getString("channel"))
                 + '/'
                 + entry.getString("channelType")
@@ -394,24 +395,44 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         if (shard >= config.cluster().shards()) {
             throw new AdminException(404, "the journal has no event with this id");
         }
+        return executeOnLeader(new NodeQuery(kind, event));
+    }
+
+    /** Sends a query to the leader of the shard that it names. */
+    Future<JsonObject> executeOnLeader(NodeQuery query) {
+        int shard = query.shard();
         return queryStatus()
                 .compose(replies -> {
                     replies.ofShards(each -> each == shard).requireNone(503, "nothing was changed: try again");
                     JsonObject leader = currentLeader(replicasByShard(replies).getOrDefault(shard, List.of()));
-                    return queries.execute(leader.getString("address"), new NodeQuery(kind, event));
+                    return queries.execute(leader.getString("address"), query);
                 })
                 .map(ClusterView::resultOrThrow);
     }
 
     Future<JsonObject> deleteStorage(JsonObject channel) {
         JsonObject filter = JsonObject.of("in", channel, "contains", "", "held", false, "limit", 1);
-        return list(Kind.CHANNELS, filter).compose(before -> {
+        return channels(filter).compose(before -> {
             Gaps.of(before).requireNone(503, "nothing was changed: try again");
             boolean hadKeys = objects(before, "channels").anyMatch(each -> each.getInteger("storageKeys") > 0);
             return leaderOf(channel)
                     .compose(leader -> execute(leader, Kind.DELETE_STORAGE, channel))
                     .map(select(channel, "channel", "channelType").put("changed", hadKeys));
         });
+    }
+
+    /** @param unusedSinceUtcMillis refuse if the channel is in use, or was used after this time; 0 for no check */
+    Future<JsonObject> removeChannel(JsonObject channel, long unusedSinceUtcMillis) {
+        return leaderOf(channel)
+                .compose(leader ->
+                        execute(leader, Kind.REMOVE_CHANNEL, channel.copy().put("unusedSince", unusedSinceUtcMillis)))
+                .recover(failure -> Future.failedFuture(
+                        unusedSinceUtcMillis != 0 && failure instanceof AdminException known && known.status() == 409
+                                ? AdminException.unlessForced(
+                                        "the channel has subscribers or has been used in the meantime, so nothing was changed")
+                                : failure))
+                .map(reply ->
+                        reply.put("changed", reply.getInteger("removedLocks") + reply.getInteger("removedKeys") > 0));
     }
 
     Future<JsonObject> actions() {

@@ -2,8 +2,11 @@
 package io.rtmlocks.node.admin;
 
 import io.rtmlocks.lock.OperatorView;
+import io.rtmlocks.lock.Selection;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.LockPattern;
 import io.rtmlocks.lock.model.LockRef;
 import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,14 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         CHANNELS_OF_AUTHOR,
         /** The locks that a given user waits for. */
         LOCKS_OF_WAITER,
+        /** The channels of a {@link Selection}. A node of the previous release would ignore that in a query of another kind. */
+        SELECTED_CHANNELS,
+        /** The locks of a {@link Selection}. */
+        SELECTED_LOCKS,
+        /** One step of the search for unused channels or locks in one shard, see {@link Pruning}. */
+        FIND_UNUSED,
+        /** The same step, which also removes what it finds. */
+        REMOVE_UNUSED,
         /** The locks that an operator should see first. */
         ATTENTION,
         /** The node's {@link Activity}. */
@@ -33,6 +44,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         /** The sessions of one user, and the issue times and lifetimes of their login tokens. */
         SESSIONS,
         DELETE_STORAGE,
+        REMOVE_CHANNEL,
         /** The audit log of the node. */
         ACTIONS,
         REVOKE,
@@ -100,8 +112,30 @@ record NodeQuery(Kind kind, JsonObject parameters) {
                 parameters.getString("contains"),
                 parameters.getBoolean("loose", false),
                 parameters.getBoolean("held"),
+                selection(),
                 cursor(parameters.getJsonObject("after")),
                 parameters.getInteger("limit"));
+    }
+
+    Selection selection() {
+        JsonObject fields = parameters.getJsonObject("selection");
+        return fields == null
+                ? Selection.ALL
+                : new Selection(
+                        new LockPattern(Glob.parse(fields.getString("channels")), Glob.parse(fields.getString("locks"))),
+                        fields.getLong("unusedSince"),
+                        fields.getLong("minBytes"),
+                        fields.getString("createdBy"));
+    }
+
+    /** The value of the parameter {@code selection}. */
+    static JsonObject encode(Selection selection) {
+        return new JsonObject()
+                .put("channels", selection.names().channel().toString())
+                .put("locks", selection.names().lock().toString())
+                .put("unusedSince", selection.unusedSinceUtcMillis())
+                .put("minBytes", selection.bytesMin())
+                .put("createdBy", selection.creator());
     }
 
     /** The position of an entry in the sorted list; null for null. */

@@ -44,9 +44,14 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
     Future<JsonObject> reply(NodeQuery query) {
         return switch (query.kind()) {
             case NODE -> nodeStatus();
-            case CHANNELS -> listEntries(view -> view.channels(query.listFilter()));
-            case CHANNELS_OF_AUTHOR ->
-                listEntries(view -> view.channelsWrittenBy(query.optionalText("writtenBy"), query.listFilter()));
+            case CHANNELS, CHANNELS_OF_AUTHOR, SELECTED_CHANNELS -> listEntries(view -> channels(view, query));
+            case FIND_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).find());
+            case REMOVE_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).remove());
+            case REMOVE_CHANNEL ->
+                execute(
+                        query,
+                        new Request.RemoveChannel(
+                                query.channel(), query.parameters().getLong("unusedSince")));
             case ATTENTION -> listEntries(view -> view.attention(ATTENTION_ENTRIES_MAX));
             case ACTIVITY -> Future.succeededFuture(JsonObject.of("samples", activity.samples()));
             case USERS -> usage.reply(query, this::listEntries);
@@ -60,9 +65,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 null,
                                 Metadata.ANY_REVISION,
                                 new Request.LockGuard("", 0, false, "")));
-            case LOCKS -> listEntries(view -> view.locks(query.listFilter()));
-            case LOCKS_OF_WAITER ->
-                listEntries(view -> view.locksAwaitedBy(query.optionalText("awaitedBy"), query.listFilter()));
+            case LOCKS, LOCKS_OF_WAITER, SELECTED_LOCKS -> listEntries(view -> locks(view, query));
             case LOCK -> queryShard(query, shard -> Future.succeededFuture(lockDetails(shard, query)));
             case ACTIONS -> Future.succeededFuture(new JsonObject().put("actions", auditLog.all()));
             case REVOKE ->
@@ -95,6 +98,16 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                 yield Future.succeededFuture(new JsonObject());
             }
         };
+    }
+
+    private static Search channels(OperatorView view, NodeQuery query) {
+        String author = query.optionalText("writtenBy");
+        return author.isEmpty() ? view.channels(query.listFilter()) : view.channelsWrittenBy(author, query.listFilter());
+    }
+
+    private static Search locks(OperatorView view, NodeQuery query) {
+        String waiter = query.optionalText("awaitedBy");
+        return waiter.isEmpty() ? view.locks(query.listFilter()) : view.locksAwaitedBy(waiter, query.listFilter());
     }
 
     private Future<JsonObject> nodeStatus() {
@@ -199,8 +212,11 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
     }
 
     private Future<JsonObject> execute(NodeQuery query, Request request) {
-        String sessionId = "admin." + UUID.randomUUID();
-        return queryShard(query, shard -> actionResult(shard.executeAsOperator(sessionId, request)));
+        return queryShard(query, shard -> actionResult(execute(shard, request)));
+    }
+
+    static Future<Reply> execute(ShardVerticle shard, Request request) {
+        return shard.executeAsOperator("admin." + UUID.randomUUID(), request);
     }
 
     /**

@@ -177,6 +177,7 @@ final class AcquireRules {
                     command.channel(),
                     name,
                     oracle.lifecycle.ttlSeconds(command.newLock().ttlSeconds()));
+            added.usedUtcMillis = model.moment.utcMillis();
             added.isTemporary = true;
             added.lastToken = model.removedTokens.getOrDefault(command.channel(), 0L);
             added.maxHolders = command.newLock().maxHolders();

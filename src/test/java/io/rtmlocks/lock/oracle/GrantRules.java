@@ -185,6 +185,7 @@ final class GrantRules {
     void removeHolder(ModelHolder holder) {
         oracle.events.reportGrant(holder, false);
         model.holders.remove(holder);
+        holder.lock.usedUtcMillis = model.moment.utcMillis();
         model.cancelTimer("expire", holder);
         model.cancelTimer("warn", holder);
         model.cancelTimer("end", holder);

@@ -29,6 +29,9 @@ final class LockLifecycleRules {
                 oracle.replies.reject(session, command, Rejection.Kind.LOCK_EXISTS, cause, null);
                 return;
             }
+            if (lock != null) {
+                lock.usedUtcMillis = model.moment.utcMillis();
+            }
             if (lock != null && !command.isTemporary()) {
                 makePermanent(lock);
             }
@@ -123,6 +126,7 @@ final class LockLifecycleRules {
         ModelLock lock = new ModelLock(request.channel(), request.lockName(), ttlSeconds(ttl));
         lock.lastToken = removedToken;
         lock.creator = session.userId;
+        lock.usedUtcMillis = model.moment.utcMillis();
         model.locks.add(lock);
         return lock;
     }
@@ -194,6 +198,11 @@ final class LockLifecycleRules {
             if (command.fencingToken() != 0 && !latestTokens.contains(command.fencingToken())) {
                 oracle.replies.reject(
                         session, command, Rejection.Kind.NOT_OWNER, null, oracle.replies.currentOwner(lock));
+                return;
+            }
+            boolean isInUse = owner != null || !model.queue(lock).isEmpty();
+            if (command.unusedSinceUtcMillis() != 0 && (isInUse || lock.usedUtcMillis > command.unusedSinceUtcMillis())) {
+                oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY, null);
                 return;
             }
             removeWithGrants(

@@ -25,6 +25,9 @@ final class ModelLock {
 
     long lastToken;
 
+    /** When the lock was last created or set, or lost an owner or a waiter. */
+    long usedUtcMillis;
+
     /** The user whose hold goes on while the timer "remainder" runs. */
     String remainderOf = "";
 

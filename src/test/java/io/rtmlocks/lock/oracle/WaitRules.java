@@ -184,6 +184,7 @@ final class WaitRules {
 
     void removeWaiter(ModelWaiter waiter) {
         model.waiters.remove(waiter);
+        waiter.locks().forEach(each -> each.usedUtcMillis = model.moment.utcMillis());
         model.cancelTimer("timeout", new WaiterKey(waiter.session(), waiter.requestId()));
         model.cancelTimer("lapse", new WaiterKey(waiter.session(), waiter.requestId()));
         oracle.takeOvers.endTakeOver(waiter);

@@ -62,6 +62,11 @@ class AdminTest {
         operator.post("channels/MESSAGE/c/delete-storage", EMPTY_BODY);
         operator.post("locks/MESSAGE/c/l/revoke", EMPTY_BODY);
         operator.post("locks/MESSAGE/c/l/remove", EMPTY_BODY);
+        operator.post("channels/MESSAGE/c/remove", EMPTY_BODY);
+        for (String list : List.of("channels", "locks")) {
+            operator.get("unused/" + list + "?unusedForSeconds=1");
+            operator.post("unused/" + list + "/remove", JsonObject.of("match", "*", "unusedSince", 1));
+        }
         operator.post("disconnect", new JsonObject().put("userId", "alice"));
         assertThat(operator.send("POST", "nodes/node-1/remove", "{}", "Content-Type", "application/json")
                         .error())
@@ -85,6 +90,9 @@ class AdminTest {
                         "skip_event",
                         "remove_node",
                         "disconnect",
+                        "prune_locks",
+                        "prune_channels",
+                        "remove_channel",
                         "remove",
                         "revoke",
                         "delete_storage",
@@ -96,6 +104,44 @@ class AdminTest {
                 .isEqualTo(Files.readString(AdminClient.DESCRIPTION_FILE));
         assertThat(alice.closeCode()).isEqualTo(1000);
         assertThat(bob.closeCode()).isEqualTo(1001);
+    }
+
+    @Test
+    void removalOrSearchWithABadCondition_isRefused_andRemovesNothing() {
+        node.login("alice").callLock("setLock", "l");
+        long now = System.currentTimeMillis();
+        for (JsonObject body : List.of(
+                JsonObject.of("match", "*"),
+                JsonObject.of("unusedSince", now),
+                JsonObject.of("match", "", "unusedSince", now),
+                JsonObject.of("match", "a/b/c", "unusedSince", now),
+                JsonObject.of("match", "*", "unusedSince", 0),
+                JsonObject.of("match", "*", "unusedSince", now + 3_600_000),
+                JsonObject.of("match", "*", "unusedSince", now, "createdBy", null),
+                JsonObject.of("match", "*", "unusedSince", now, "createdBy", ""),
+                JsonObject.of("match", "*", "unusedSince", now, "dryRun", true),
+                JsonObject.of("match", "*", "unusedSince", now, "after", "16"),
+                JsonObject.of("match", "*", "unusedSince", now, "after", "0/c"))) {
+            assertThat(operator.send("POST", "unused/locks/remove", body.encode(), "Content-Type", "application/json")
+                            .status())
+                    .as(body.encode())
+                    .isEqualTo(400);
+        }
+        for (String path : List.of(
+                "unused/locks", "channels?createdBy=alice", "locks?minBytes=1", "locks?unusedForSeconds=1d", "locks?match=/")) {
+            assertThat(operator.send("GET", path, null).status()).as(path).isEqualTo(400);
+        }
+        assertThat(fieldValues(operator.get("locks"), "locks", "lockName")).containsExactly("l");
+    }
+
+    @Test
+    void queueOfAModeratedLock_needsNoAttention() {
+        node.login("host").callLock("setLock", "stage", "moderated", true);
+        node.login("bob").queueFor("stage");
+
+        assertThat(fieldValues(operator.get("locks?awaitedBy=bob"), "locks", "lockName"))
+                .containsExactly("stage");
+        assertThat(operator.get("attention").encode()).doesNotContain("stage");
     }
 
     @Test

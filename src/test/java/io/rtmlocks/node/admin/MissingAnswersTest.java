@@ -108,6 +108,7 @@ class MissingAnswersTest {
         "POST, locks/MESSAGE/c/l/revoke, {}, 503",
         "POST, locks/MESSAGE/c/l/remove, {}, 503",
         "POST, channels/MESSAGE/c/delete-storage, {}, 503",
+        "POST, channels/MESSAGE/c/remove, {}, 503",
         "POST, users/alice/unblock, {}, 503",
         "POST, disconnect, '{\"sessionId\":\"s\"}', 504"
     })
@@ -126,6 +127,10 @@ class MissingAnswersTest {
                 "locks list",
                 "locks watch --times 1",
                 "channels list",
+                "channels list --unused-for 1d",
+                "channels remove c",
+                "channels prune --unused-for 1s --yes *",
+                "locks prune --unused-for 1s --dry-run *",
                 "users list",
                 "users show alice",
                 "users blocked"

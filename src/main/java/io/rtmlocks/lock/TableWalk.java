@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.LockRef;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds all selected channels or locks of a table, in steps. Unlike a page of an {@link OperatorView.Listing}, a step continues where the
+ * previous one has ended, so a whole walk visits each entry once. In return, the entries are not sorted.
+ *
+ * <p>A walk misses nothing that exists throughout. If the channel at which it is to continue has gone, it begins again.
+ */
+public final class TableWalk {
+
+    /** A step ends with the channel in which it reaches this number of entries. */
+    public static final int ENTRIES_PER_STEP = 1_000;
+
+    /** How many channels and locks one step visits. A step takes a few milliseconds. */
+    private static final int VISITS_PER_STEP = 10_000;
+
+    private final LockTable table;
+
+    /** A channel or a lock. The position of a channel has an empty lock name. */
+    public record Entry(LockRef position, Described summary) {}
+
+    /** @param next the channel at which the next step begins; null at the end of the table */
+    public record Step(List<Entry> entries, @Nullable ChannelKey next) {
+
+        /** Leaves the entries beyond this number to the next step, which begins with all that is left of their channel. */
+        public Step limit(int entriesMax) {
+            return entries.size() <= entriesMax
+                    ? this
+                    : new Step(
+                            entries.subList(0, entriesMax),
+                            entries.get(entriesMax).position.channel());
+        }
+    }
+
+    TableWalk(LockTable table) {
+        this.table = table;
+    }
+
+    /** @param from null for the first step */
+    public Step channels(Selection selection, @Nullable ChannelKey from) {
+        return step(
+                from,
+                channel -> Stream.of(channel)
+                        .filter(each -> selection.matches(each, table.uses))
+                        .map(each ->
+                                new Entry(new LockRef(each.key, ""), OperatorView.ChannelSummary.of(each, table.uses))));
+    }
+
+    /** @param from null for the first step */
+    public Step locks(Selection selection, @Nullable ChannelKey from) {
+        return step(
+                from,
+                channel -> channel.locks.values().stream()
+                        .filter(lock -> selection.matches(lock, table.uses))
+                        .map(lock -> new Entry(
+                                new LockRef(channel.key, lock.name()),
+                                OperatorView.LockSummary.of(lock, table.uses, null))));
+    }
+
+    private Step step(@Nullable ChannelKey from, Function<Channel, Stream<Entry>> entriesOf) {
+        OrderedMap<ChannelKey, Channel> all = table.channels.nonEmpty();
+        Iterator<Channel> unvisited = from == null ? all.iterator() : all.iteratorFrom(from);
+        List<Entry> entries = new ArrayList<>();
+        for (int visits = 0; visits < VISITS_PER_STEP && entries.size() < ENTRIES_PER_STEP && unvisited.hasNext(); ) {
+            Channel channel = unvisited.next();
+            entriesOf.apply(channel).forEach(entries::add);
+            visits += 1 + channel.locks.size();
+        }
+        return new Step(entries, unvisited.hasNext() ? unvisited.next().key : null);
+    }
+}
