@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
             AdminApiOptions.MISSING_SHARD_HELP
         })
 final class ChannelsCommand extends ConsoleCommand implements Runnable {
-    private static final String LAST_USE_HELP = "Owners, waiters, subscribers, reads and writes count as use. The recorded"
-            + " time can miss the last ten minutes of reads and subscribers.";
+    private static final String LAST_USE_HELP =
+            "Owners, waiters, subscribers, reads and writes count as use. The recorded"
+                    + " time can miss the last ten minutes of reads and subscribers.";
 
     @Override
     public void run() {
@@ -89,7 +90,8 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
         private List<String> channels = new ArrayList<>();
 
         private String path(String channel, String action) {
-            return AdminApiOptions.path("channels/" + LocksCommand.channelType(stream) + "/{channel}/" + action, channel);
+            return AdminApiOptions.path(
+                    "channels/" + LocksCommand.channelType(stream) + "/{channel}/" + action, channel);
         }
     }
 
@@ -121,15 +123,16 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "remove",
-            description = "Removes these channels, even if they are in use. Owners lose their locks, waits fail, and all"
-                    + " locks and storage are deleted. This cannot be undone.",
+            description =
+                    "Removes these channels, even if they are in use. Owners lose their locks, waits fail, and all"
+                            + " locks and storage are deleted. This cannot be undone.",
             footer = {"", "Example: rtm-locks channels remove room-17"})
     void remove(@Mixin AdminApiOptions admin, @Mixin Targets targets) throws FailedException, InterruptedException {
         for (String channel : targets.channels) {
             JsonObject reply = admin.post(targets.path(channel, "remove"), new JsonObject());
             if (reply.getBoolean("changed")) {
-                out().println("Removed " + channel + " with " + counted(reply.getInteger("removedLocks"), "locks") + " and "
-                        + counted(reply.getInteger("removedKeys"), "keys") + '.');
+                out().println("Removed " + channel + " with " + counted(reply.getInteger("removedLocks"), "locks")
+                        + " and " + counted(reply.getInteger("removedKeys"), "keys") + '.');
             } else {
                 String advice = channel.contains("*") ? " For a pattern, use channels prune." : "";
                 out().println(channel + " has no locks and no storage, so nothing changed." + advice);
@@ -159,7 +162,8 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
             name = "delete-storage",
             description = "Deletes all keys in the storage of these channels, whoever wrote them. Their locks stay.",
             footer = {"", "Example: rtm-locks channels delete-storage spam-1 spam-2"})
-    void deleteStorage(@Mixin AdminApiOptions admin, @Mixin Targets targets) throws FailedException, InterruptedException {
+    void deleteStorage(@Mixin AdminApiOptions admin, @Mixin Targets targets)
+            throws FailedException, InterruptedException {
         for (String channel : targets.channels) {
             admin.post(targets.path(channel, "delete-storage"), new JsonObject());
             out().println("The storage of " + channel + " is empty.");

@@ -120,7 +120,8 @@ record LockReport(ConsoleCommand command) {
 
     /** @param entry a lock or a channel */
     static String displayedName(JsonObject entry) {
-        String name = entry.getString("channel") + (entry.containsKey("lockName") ? '/' + entry.getString("lockName") : "");
+        String name =
+                entry.getString("channel") + (entry.containsKey("lockName") ? '/' + entry.getString("lockName") : "");
         return entry.getString("channelType").equals("STREAM") ? name + " (STREAM)" : name;
     }
 

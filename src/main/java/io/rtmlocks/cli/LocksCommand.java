@@ -299,7 +299,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Option(names = "--created-by", paramLabel = "USER", description = CREATOR_HELP) @Nullable String creator,
             @Parameters(
                             paramLabel = "PATTERN",
-                            description = "CHANNEL/LOCK, in which * stands for any text. CHANNEL alone means all its locks.")
+                            description =
+                                    "CHANNEL/LOCK, in which * stands for any text. CHANNEL alone means all its locks.")
                     String pattern)
             throws FailedException, InterruptedException {
         JsonObject filter = JsonObject.of("match", pattern);

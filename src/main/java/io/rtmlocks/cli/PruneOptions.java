@@ -21,8 +21,9 @@ import picocli.CommandLine.TypeConversionException;
  * unused, and a second one removes what has still not been used since the first began.
  */
 final class PruneOptions extends ConsoleCommand {
-    static final String HELP = "Looks at all shards first, and removes nothing if one does not answer. Whatever is used in"
-            + " the meantime stays. If the command stops halfway, run it again.";
+    static final String HELP =
+            "Looks at all shards first, and removes nothing if one does not answer. Whatever is used in"
+                    + " the meantime stays. If the command stops halfway, run it again.";
 
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

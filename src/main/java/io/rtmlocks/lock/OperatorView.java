@@ -293,7 +293,10 @@ public final class OperatorView {
     private Listing locks(ListQuery query, Predicate<Lock> filter) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((!lock.isFree() || !query.heldOnly) && filter.test(lock) && listing.text.matches(lock) && query.selection.matches(lock, table.uses)) {
+                if ((!lock.isFree() || !query.heldOnly)
+                        && filter.test(lock)
+                        && listing.text.matches(lock)
+                        && query.selection.matches(lock, table.uses)) {
                     listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, table.uses, null));
                 }
             }

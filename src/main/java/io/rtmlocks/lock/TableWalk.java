@@ -53,8 +53,8 @@ public final class TableWalk {
                 from,
                 channel -> Stream.of(channel)
                         .filter(each -> selection.matches(each, table.uses))
-                        .map(each ->
-                                new Entry(new LockRef(each.key, ""), OperatorView.ChannelSummary.of(each, table.uses))));
+                        .map(each -> new Entry(
+                                new LockRef(each.key, ""), OperatorView.ChannelSummary.of(each, table.uses))));
     }
 
     /** @param from null for the first step */

@@ -92,7 +92,8 @@ class AdminPageActionsTest {
         assertThat(page.locator("#channels tbody tr")).hasCount(0);
         page.getByLabel("Unused for").selectOption("");
         page.getByLabel("Remove channel c").click();
-        assertThat(page.locator("#confirm-text")).containsText("This deletes 1 lock and 0 storage keys, and cannot be undone.");
+        assertThat(page.locator("#confirm-text"))
+                .containsText("This deletes 1 lock and 0 storage keys, and cannot be undone.");
 
         alice.callLock("acquireLock", "l");
         confirm(page);
@@ -110,7 +111,8 @@ class AdminPageActionsTest {
         assertThat(page.locator("#actions td[data-label=Result]").first()).hasText("done: 1 lock and 0 keys deleted");
         page.navigate(AdminPages.url(port) + "#/lock/MESSAGE/c/l");
         assertThat(page.locator("#lock td[data-label=Ended]")).hasText("the channel was removed");
-        assertThat(page.locator("#lock td[data-label=What]").first()).hasText("removed with its channel, alice lost it");
+        assertThat(page.locator("#lock td[data-label=What]").first())
+                .hasText("removed with its channel, alice lost it");
     }
 
     @Test

@@ -44,11 +44,13 @@ class CleanUpCommandsTest {
 
         assertThat(run("channels remove c room-*")).isZero();
 
-        assertThat(out).contains("Removed c with 1 lock and 1 key.", "nothing changed. For a pattern, use channels prune");
+        assertThat(out)
+                .contains("Removed c with 1 lock and 1 key.", "nothing changed. For a pattern, use channels prune");
         assertThat(alice.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("CHANNEL_REMOVED");
         assertThat(bob.reply(wait).getJsonObject("detail").getString("cause")).isEqualTo("CHANNEL_REMOVED");
         assertThat(actions())
-                .map(each -> each.getString("target") + ": " + each.getString("result") + ' ' + each.getInteger("removedLocks"))
+                .map(each -> each.getString("target") + ": " + each.getString("result") + ' '
+                        + each.getInteger("removedLocks"))
                 .containsExactlyInAnyOrder("MESSAGE c: done 1", "MESSAGE room-*: nothing changed 0");
         operator.get("locks/MESSAGE/c/l");
         run("locks show c/l");
@@ -99,7 +101,9 @@ class CleanUpCommandsTest {
         assertThat(out).startsWith("Removed 2 channels. Skipped 1 that had subscribers");
         assertThat(listed("channels list")).containsExactly("hall", "room-held", "room-watched");
         assertThat(actions()).allMatch(each -> each.getString("target").equals("room-*"));
-        assertThat(actions().stream().mapToInt(each -> each.getInteger("removed")).sum())
+        assertThat(actions().stream()
+                        .mapToInt(each -> each.getInteger("removed"))
+                        .sum())
                 .isEqualTo(2);
         assertThat(actions().stream().mapToInt(each -> each.getInteger("kept")).sum())
                 .isOne();
@@ -124,7 +128,8 @@ class CleanUpCommandsTest {
             }
         });
 
-        assertThat(run("locks prune --unused-for 1s --created-by alice --yes c")).isZero();
+        assertThat(run("locks prune --unused-for 1s --created-by alice --yes c"))
+                .isZero();
 
         assertThat(out).startsWith("Removed 1 lock. Skipped 1 ");
         assertThat(listed("locks list")).containsExactly("c/of-bob", "c/used");
@@ -174,7 +179,11 @@ class CleanUpCommandsTest {
 
     private void write(String channel, String value) {
         alice.callSuccessfully(
-                "setChannelMetadata", "channel", channel, "data", JsonArray.of(JsonObject.of("key", "k", "value", value)));
+                "setChannelMetadata",
+                "channel",
+                channel,
+                "data",
+                JsonArray.of(JsonObject.of("key", "k", "value", value)));
     }
 
     private List<JsonObject> actions() {
@@ -184,14 +193,19 @@ class CleanUpCommandsTest {
     /** The first column of a table. */
     private List<String> listed(String command) {
         assertThat(run(command)).as(err).isZero();
-        return out.lines().skip(1).map(line -> line.substring(0, line.indexOf(' '))).toList();
+        return out.lines()
+                .skip(1)
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
     }
 
     private int run(String command) {
         StringWriter output = new StringWriter();
         StringWriter errors = new StringWriter();
         int status = Commands.run(
-                output, errors, (command + " --url http://127.0.0.1:" + node.node().managementPort()).split(" "));
+                output,
+                errors,
+                (command + " --url http://127.0.0.1:" + node.node().managementPort()).split(" "));
         out = output.toString();
         err = errors.toString();
         return status;

@@ -86,7 +86,8 @@ class OperatorViewTest {
         }
 
         assertThat(locksUnusedSince(1_000)).containsExactly("idle");
-        assertThat(replyTo(new Request.RemoveLock(channel(1), "used", false, 0, 1_000)).rejection())
+        assertThat(replyTo(new Request.RemoveLock(channel(1), "used", false, 0, 1_000))
+                        .rejection())
                 .isNotNull();
         assertThat(replyTo(new Request.RemoveLock(channel(1), "idle", false, 0, 1_000)))
                 .isInstanceOf(Reply.Removed.class);

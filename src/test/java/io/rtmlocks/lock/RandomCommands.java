@@ -450,7 +450,8 @@ final class RandomCommands {
         boolean flag = chance(50);
         boolean otherFlag = chance(50);
         if (dice < 60) {
-            long unusedSince = otherFlag && chance(50) ? utcOffsetMillis + monotonicMillis - random.nextLong(20_000) : 0;
+            long unusedSince =
+                    otherFlag && chance(50) ? utcOffsetMillis + monotonicMillis - random.nextLong(20_000) : 0;
             return new Request.RemoveLock(channel, lock, flag, guardOf(channel, lock), unusedSince);
         }
         if (dice < 65) {

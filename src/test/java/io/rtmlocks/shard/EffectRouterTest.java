@@ -262,7 +262,8 @@ class EffectRouterTest {
                 run(new Command.ClientRequest(new Caller("speaker", 1, id + 1), Requests.release(CHANNEL, "stage")));
             }
         }
-        assertThat(WaitEstimate.of(history.transitionsOf(CHANNEL, "stage"), utcMillis).millisAt(1))
+        assertThat(WaitEstimate.of(history.transitionsOf(CHANNEL, "stage"), utcMillis)
+                        .millisAt(1))
                 .as("what the history alone suggests")
                 .isEqualTo(20_000);
         sentEffects.clear();

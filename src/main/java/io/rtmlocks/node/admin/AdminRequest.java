@@ -44,7 +44,19 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     private static final int PATTERN_LENGTH_MAX = 1_024;
     private static final String NAME_IN_QUERY = "_";
     private static final List<String> LIST_PARAMETERS = List.of(
-            "channel", "channelType", "contains", "find", "held", "writtenBy", "awaitedBy", "match", "unusedForSeconds", "minBytes", "createdBy", "after", "limit");
+            "channel",
+            "channelType",
+            "contains",
+            "find",
+            "held",
+            "writtenBy",
+            "awaitedBy",
+            "match",
+            "unusedForSeconds",
+            "minBytes",
+            "createdBy",
+            "after",
+            "limit");
 
     /**
      * Reads the body of a request, with a limit for its size and for the time it takes.
@@ -242,8 +254,9 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
             throw AdminException.badRequest("use either contains or find");
         }
         Selection selection = selectionInQuery(nowUtcMillis);
-        JsonObject filter =
-                selection.equals(Selection.ALL) ? new JsonObject() : JsonObject.of("selection", NodeQuery.encode(selection));
+        JsonObject filter = selection.equals(Selection.ALL)
+                ? new JsonObject()
+                : JsonObject.of("selection", NodeQuery.encode(selection));
         return filter.put("in", onlyChannel())
                 .put("contains", isLoose ? PastedText.trim(searchText("find")) : searchText("contains"))
                 .put("loose", isLoose)

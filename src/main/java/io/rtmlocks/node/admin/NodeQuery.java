@@ -122,7 +122,8 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         return fields == null
                 ? Selection.ALL
                 : new Selection(
-                        new LockPattern(Glob.parse(fields.getString("channels")), Glob.parse(fields.getString("locks"))),
+                        new LockPattern(
+                                Glob.parse(fields.getString("channels")), Glob.parse(fields.getString("locks"))),
                         fields.getLong("unusedSince"),
                         fields.getLong("minBytes"),
                         fields.getString("createdBy"));

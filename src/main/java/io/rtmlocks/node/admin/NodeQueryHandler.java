@@ -102,7 +102,9 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
 
     private static Search channels(OperatorView view, NodeQuery query) {
         String author = query.optionalText("writtenBy");
-        return author.isEmpty() ? view.channels(query.listFilter()) : view.channelsWrittenBy(author, query.listFilter());
+        return author.isEmpty()
+                ? view.channels(query.listFilter())
+                : view.channelsWrittenBy(author, query.listFilter());
     }
 
     private static Search locks(OperatorView view, NodeQuery query) {

@@ -47,7 +47,14 @@ record Pruning(ClusterView cluster) {
             throw AdminException.badRequest(AdminRequest.WRONG_CURSOR);
         }
         JsonObject parameters = JsonObject.of(
-                "shard", cursor.shard, "from", cursor.from, "ofLocks", ofLocks, "selection", NodeQuery.encode(selection));
+                "shard",
+                cursor.shard,
+                "from",
+                cursor.from,
+                "ofLocks",
+                ofLocks,
+                "selection",
+                NodeQuery.encode(selection));
         return cluster.executeOnLeader(new NodeQuery(kind, parameters)).map(reply -> {
             JsonObject from = reply.getJsonObject("next");
             reply.remove("next");

@@ -201,7 +201,8 @@ final class LockLifecycleRules {
                 return;
             }
             boolean isInUse = owner != null || !model.queue(lock).isEmpty();
-            if (command.unusedSinceUtcMillis() != 0 && (isInUse || lock.usedUtcMillis > command.unusedSinceUtcMillis())) {
+            if (command.unusedSinceUtcMillis() != 0
+                    && (isInUse || lock.usedUtcMillis > command.unusedSinceUtcMillis())) {
                 oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY, null);
                 return;
             }

@@ -128,7 +128,11 @@ class AdminTest {
                     .isEqualTo(400);
         }
         for (String path : List.of(
-                "unused/locks", "channels?createdBy=alice", "locks?minBytes=1", "locks?unusedForSeconds=1d", "locks?match=/")) {
+                "unused/locks",
+                "channels?createdBy=alice",
+                "locks?minBytes=1",
+                "locks?unusedForSeconds=1d",
+                "locks?match=/")) {
             assertThat(operator.send("GET", path, null).status()).as(path).isEqualTo(400);
         }
         assertThat(fieldValues(operator.get("locks"), "locks", "lockName")).containsExactly("l");
