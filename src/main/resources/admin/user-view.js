@@ -107,7 +107,8 @@ export class UserView {
     this.locks.show(locks.locks.filter((lock) => usersOf(lock).includes(userId)), locks);
     this.moreLocks.hidden = !locks.next;
     this.awaited.show(awaited.locks, awaited, awaited.next ? `Only the first ${awaited.locks.length} locks are shown.` : "");
-    this.created.show(created.locks, created, created.next ? "There are more. The command “locks list --created-by” prints them all." : "");
+    const moreCreated = created.next ? "There are more. The command “locks list --created-by” prints them all." : "";
+    this.created.show(created.locks, created, moreCreated);
     this.channels.show(channels.channels, channels);
     this.moreChannels.hidden = !channels.next;
   }
