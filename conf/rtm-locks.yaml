@@ -315,7 +315,8 @@ lock:
   # login token that has expired, so set it to the longest time that your app needs.
   keepMaxSeconds: 86400
 
-# Deletes the locks and the storage of channels that nobody uses any more. Nothing expires while the nodes have different settings here.
+# Deletes the locks and the storage of channels that nobody uses any more. Nothing expires while the nodes have different settings here,
+# and a change takes effect only while all nodes are up.
 expiry:
   # Rules of the form CHANNEL=TIME, such as ["lesson-*=30d"], where * stands for any text. A matching channel is deleted once it has had no
   # owner, waiter, subscriber, read or write for that time, and up to a tenth longer. If several rules match, the longest time applies.

@@ -97,6 +97,7 @@ export class Lock {
   ownerText() {
     const { owners } = this;
     const next = !this.isModerated && this.nextWaiter();
+    if (!owners.length && this.isModerated) return "the lock has no owner, but only a host grants it";
     if (!owners.length) return next ? `'${next.session.userId}' is waiting for this lock together with other locks` : "the lock is free";
     const [{ session: { userId }, isLeft, keep }] = owners;
     if (!isLeft) return `the lock is owned by '${userId}'${owners[1] ? ` and ${owners.length - 1} more` : ""}`;

@@ -26,7 +26,8 @@ export function checkMayAsk(waiter, isOwner) {
   const lock = waiter.locks.find(({ isModerated }) => isModerated);
   if (!lock) return;
   if (waiter.request.lockNames) throw refuseAsModerated(lock, "ask for it with 'lockName', not in a list");
-  if (!isOwner && wantsAllSeats(lock, waiter)) throw refuseAsModerated(lock, "it has several seats, so ask for the mode 'shared'");
+  const hasSeat = isOwner || lock.keptFor(waiter.session);
+  if (!hasSeat && wantsAllSeats(lock, waiter)) throw refuseAsModerated(lock, "it has several seats, so ask for the mode 'shared'");
 }
 
 /** Call this when the number of seats may have grown. @param {Lock} lock */

@@ -278,7 +278,7 @@ const checkMayWait = (waiter, busy) => {
   const { userId } = waiter.session;
   const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = service.settings;
   if (!request.retry && busy.isModerated)
-    throw busy.refusal(-14007, "the lock is moderated: use 'retry' to wait for an admission", "NOT_ADMITTED");
+    throw busy.refusal(-14007, "the lock is moderated: wait in its queue for an admission", "NOT_ADMITTED");
   if (!request.retry) throw busy.refusal(-14007, busy.ownerText(), "BUSY");
   const full = locks.find(({ waiters }) => waiters.length >= waitersMax);
   if (full) {

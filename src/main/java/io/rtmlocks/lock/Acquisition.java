@@ -88,7 +88,7 @@ final class Acquisition {
         }
         Rejection overLimit = isOwner ? null : checkLimitsOfUser();
         Lock moderated = find(lock -> lock.limits.isModerated());
-        Rejection misuse = moderated == null ? null : Moderation.refusalOf(request, moderated, isOwner);
+        Rejection misuse = moderated == null ? null : Moderation.refusalOf(request, moderated, session);
         if (!newLocks.isEmpty() && !request.newLock().create()) {
             reject(newLocks.get(0), Rejection.noSuchLock(newLocks.get(0).name()));
         } else if (moderated != null && misuse != null) {

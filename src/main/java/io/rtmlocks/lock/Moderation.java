@@ -51,14 +51,16 @@ final class Moderation {
     }
 
     /**
-     * @param isOwner whether the sender owns the lock. It may renew an exclusive grant from the time when the lock had one seat
+     * An exclusive grant from the time when the lock had one seat can still be renewed or reclaimed.
+     *
      * @return why a moderated lock does not allow the request, null if it does
      */
-    static @Nullable Rejection refusalOf(Request.AcquireLock request, Lock lock, boolean isOwner) {
+    static @Nullable Rejection refusalOf(Request.AcquireLock request, Lock lock, Session sender) {
         if (request.hasList()) {
             return refusal(lock, "ask for it with 'lockName', not in a list");
         }
         boolean takesAllSeats = !request.terms().isShared() && lock.limits.seats() > 1;
+        boolean isOwner = lock.grantOf(sender) != null || lock.grants.keptFor(sender, false) != null;
         return takesAllSeats && !isOwner ? refusal(lock, "it has several seats, so ask for the mode 'shared'") : null;
     }
 

@@ -52,7 +52,7 @@ final class Rejections {
     /** The rejection for an acquire that does not wait. */
     static Rejection unavailable(Lock lock) {
         return lock.limits.isModerated()
-                ? notAcquired(lock, Cause.NOT_ADMITTED, "the lock is moderated: use 'retry' to wait for an admission")
+                ? notAcquired(lock, Cause.NOT_ADMITTED, "the lock is moderated: wait in its queue for an admission")
                 : busy(lock);
     }
 
@@ -156,8 +156,11 @@ final class Rejections {
     static String ownerText(Lock lock) {
         Grant grant = lock.firstGrant();
         if (grant == null) {
+            if (lock.limits.isModerated()) {
+                return "the lock has no owner, but only a host grants it";
+            }
             Waiter next = lock.queue.firstOnline();
-            return next == null || lock.limits.isModerated()
+            return next == null
                     ? "the lock is free"
                     : "'" + next.session.userId + "' is waiting for this lock together with other locks";
         }

@@ -4,6 +4,7 @@ package io.rtmlocks.shard;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.ExpirySettings;
 import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -39,8 +40,11 @@ final class SettingsKeeper {
         TableLimits limits = gatewayStreams.strictestLimits(bus.liveNodes().addresses());
         if (limits == null) {
             applyOwnLimits();
-        } else {
+        } else if (bus.liveNodes().isComplete()) {
             changeLimits(limits);
+        } else {
+            // A missing node may be the one that disagrees, so no more channels may expire than before.
+            changeLimits(limits.withExpiry(ExpirySettings.common(table.limits().expiry(), limits.expiry())));
         }
     }
 

@@ -31,6 +31,8 @@ final class SubscribedGateways {
 
     private static final class Audience {
         private final Map<EventKind, List<String>> gatewaysByKind = new EnumMap<>(EventKind.class);
+        /** Includes the gateways whose subscribers want no kind of event. */
+        private int gatewayCount;
 
         /** Works out which locks a gateway's cached copy of this channel lacks. Null until a gateway says that it keeps such a copy. */
         private LockListSync.@Nullable Source source;
@@ -53,7 +55,12 @@ final class SubscribedGateways {
             // Interned to save memory, because each message from another node has its own copy of the address.
             gateways.add(gateway.intern());
         }
+        join(channel, gateway);
+    }
+
+    private void join(ChannelKey channel, String gateway) {
         if (channelsByGateway.computeIfAbsent(gateway, key -> new HashSet<>()).add(channel)) {
+            audienceOf(channel).gatewayCount++;
             bytes += bytesOf(channel);
         }
     }
@@ -64,6 +71,7 @@ final class SubscribedGateways {
 
     /** Subscribes the gateway to each kind of event (locks, storage or queues) whose state this snapshot contains. */
     void add(Effect.SubscriptionStarted snapshot, String gateway) {
+        join(snapshot.channel(), gateway);
         if (snapshot.locks() != null) {
             add(snapshot.channel(), EventKind.LOCK, gateway);
         }
@@ -118,7 +126,7 @@ final class SubscribedGateways {
         bytes -= bytesOf(channel);
         Audience audience = audienceOf(channel);
         audience.gatewaysByKind.values().removeIf(gateways -> gateways.remove(gateway) && gateways.isEmpty());
-        if (audience.gatewaysByKind.isEmpty()) {
+        if (--audience.gatewayCount == 0) {
             bytes -= audience.sourceBytes;
             byChannel.remove(channel);
         }

@@ -39,7 +39,8 @@ final class AcquireRules {
                 oracle.replies.reject(session, command, Rejection.Kind.NO_SUCH_LOCK, null, null);
             } else if (lock != null
                     && ModerationRules.takesAllSeats(lock, command.terms().isShared())
-                    && model.findHolder(lock, session) == null) {
+                    && model.findHolder(lock, session) == null
+                    && oracle.grants.keptFor(lock, session, false) == null) {
                 oracle.replies.rejectFor(
                         lock, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.MODERATED);
             } else if ((lock == null || !oracle.lifecycle.continuesHold(lock, session, command))

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Channels that are removed or expire, and queues with a host, on several nodes. */
 class RoomsTest {
@@ -109,6 +111,21 @@ class RoomsTest {
     }
 
     @Test
+    void keptSeat_canBeReclaimed_afterTheStageHasGrown() {
+        start(1);
+        TestClient host = cluster.login(0, "host");
+        host.callLock("setLock", "stage", "moderated", true);
+        TestClient speaker = cluster.login(0, "speaker");
+        speaker.send("acquireLock", "channel", "c", "lockName", "stage", "retry", true, "keepSeconds", 60);
+        cluster.runFor(100);
+        host.callLock("admitWaiter", "stage", "userId", "speaker");
+        host.callLock("setLock", "stage", "maxHolders", 3, "ifExists", "update");
+        speaker.callSuccessfully("logout");
+
+        assertThat(cluster.login(0, "speaker").callLock("acquireLock", "stage").getLong("fencingToken")).isPositive();
+    }
+
+    @Test
     void whileAnEarlierReleaseRuns_theNewRequestsAreRefused() {
         Machines machines = new Machines(0, 1);
         cluster = machines.cluster;
@@ -154,12 +171,13 @@ class RoomsTest {
                 .isZero();
     }
 
-    @Test
-    void expiry_countsFromTheLastSubscriber() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void expiry_countsFromTheLastSubscriber(boolean withLock) {
         start(1, EXPIRY, "c=1m");
         TestClient alice = cluster.login(0, "alice");
         fill(alice, "c");
-        alice.subscribe();
+        alice.callSuccessfully("subscribe", "channel", "c", "withLock", withLock);
         cluster.runFor(200_000);
 
         alice.close(1000);
@@ -215,6 +233,9 @@ class RoomsTest {
         assertThat(channelCount(0, 1, 2)).isEqualTo(1);
 
         cluster.stop(2);
+        cluster.runFor(120_000);
+        assertThat(channelCount(0, 1)).as("while the node that disagrees is down").isEqualTo(1);
+
         cluster.configure(EXPIRY, "c=60s");
         cluster.start(2);
         cluster.runFor(5_000);
