@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Users create and abandon ten times as many rooms as the state's budget holds. With expiry, nobody is refused, and the node stops growing.
- * {@code .ci/deep rooms} runs this.
+ * {@code .ci/deep expiry} runs this.
  */
 @Tag(Tags.PROCESS)
 class AbandonedRoomsSuite {
