@@ -122,7 +122,8 @@ class RoomsTest {
         host.callLock("setLock", "stage", "maxHolders", 3, "ifExists", "update");
         speaker.callSuccessfully("logout");
 
-        assertThat(cluster.login(0, "speaker").callLock("acquireLock", "stage").getLong("fencingToken")).isPositive();
+        assertThat(cluster.login(0, "speaker").callLock("acquireLock", "stage").getLong("fencingToken"))
+                .isPositive();
     }
 
     @Test
@@ -234,7 +235,9 @@ class RoomsTest {
 
         cluster.stop(2);
         cluster.runFor(120_000);
-        assertThat(channelCount(0, 1)).as("while the node that disagrees is down").isEqualTo(1);
+        assertThat(channelCount(0, 1))
+                .as("while the node that disagrees is down")
+                .isEqualTo(1);
 
         cluster.configure(EXPIRY, "c=60s");
         cluster.start(2);
