@@ -421,8 +421,8 @@ limits:
   # changeWait with a reason, and a write that makes the storage larger. Acquiring your own lock again, reclaiming a kept lock and moving a
   # lock between a user's sessions add state only with a longer note or with a reason.
   # Permanent locks and storage may take three quarters of it. Unused temporary locks are removed early instead of causing a refusal.
-  # A session itself takes memory in each shard that it uses, so even a read can fail with STATE_FULL if it is the session's first request
-  # to a shard. That happens if the shard's memory is full and it has many sessions. It also happens if the user's share of the memory is
+  # A session itself takes memory in each shard that it uses, so even a read can fail with STATE_FULL in a shard that the session has not
+  # used lately. That happens if the shard's memory is full and it has many sessions. It also happens if the user's share of the memory is
   # used up and the user has 64 sessions there. An ended session still counts towards these numbers until session.rememberedMs has passed.
   stateBytes: 0
   # The percentage of stateBytes that one user can take (SHARE_FULL). Raise it if one backend user creates most locks or storage.

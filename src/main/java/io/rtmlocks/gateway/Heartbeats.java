@@ -77,8 +77,9 @@ final class Heartbeats {
     /** The regular heartbeat of the session's connection is due. */
     void onDue(ClientSession session) {
         if (!session.shards().isAwaiting()) {
+            boolean followsAllFrames = session.delivery().hasWrittenAll();
             send(session, standingOf(session));
-            unusedShards.onHeartbeatSent(session);
+            unusedShards.onHeartbeatSent(session, followsAllFrames);
         }
     }
 

@@ -334,6 +334,7 @@ final class Login implements PendingLogin {
         session.renewAccess(access, gateway.timers().monotonicMillis());
         session.setOptions(options);
         session.requests().onEarlierIds(requestId);
+        session.use().expectResend(gateway.timers().monotonicMillis());
         connection.logIn(session);
         ClientSocket socket = connection.socket();
         // The timer starts first, so that no failure can leave a login pending without a timeout.

@@ -155,10 +155,13 @@ record RequestHandler(
     /** Refuses a resent request that its shard would execute again, because it has forgotten the session since. */
     private boolean isForgotten(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
+        long nowMillis = timers.monotonicMillis();
         boolean isForgotten = request.operation().isReplyKept()
                 && session.requests().get(frame.id()) == null
-                && session.use().isForgotten(shardSender.shardOf(request.channel()), frame.id());
+                && session.use().isForgotten(shardSender.shardOf(request.channel()), frame.id(), nowMillis);
         if (isForgotten) {
+            // If the session left early again, a request that was never executed could be refused for ever.
+            session.use().expectResend(nowMillis);
             refuseLikeShard(connection, frame, Reply.Rejected.of(request, Rejection.replyForgotten()));
         }
         return isForgotten;
@@ -211,6 +214,7 @@ record RequestHandler(
             @Override
             public void onOverdue() {
                 session.requests().markOutcomeUnknown(pending.id());
+                session.use().expectResend(timers.monotonicMillis());
                 String reason = "the request timed out and may have been applied: send it again with the same id";
                 fail(ErrorCode.OUTCOME_UNKNOWN, reason, null, () -> subscriptions.onOutcomeUnknown(session, pending));
             }

@@ -13,16 +13,23 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A session leaves a shard in which it has had no lock, wait or request for as long as replies are kept. While memory for state is
  * short, it leaves as soon as the client has acknowledged its replies. It stays in all its shards while the client may have missed a
- * {@code LOCK_LOST}, and while it is {@linkplain ShardUse#pinUntil pinned} after a move. The gateway then refuses a resent request whose
- * reply is {@linkplain ShardUse#isForgotten forgotten}, as a shard does after it has evicted a reply.
+ * {@code LOCK_LOST}, while it {@linkplain ShardUse#expectResend may resend} a request, and while it is
+ * {@linkplain ShardUse#pinUntil pinned} after a move. If it has left early, the gateway refuses a resent request whose reply is
+ * {@linkplain ShardUse#isForgotten forgotten}, as a shard does after it has evicted a reply.
  *
  * @param retentionMillis how long replies are kept
  */
 record UnusedShards(ShardSender shardSender, TimerWheel timers, long retentionMillis, BooleanSupplier isMemoryShort) {
 
-    /** The session has been sent a regular heartbeat. */
-    void onHeartbeatSent(ClientSession session) {
-        session.use().onHeartbeat(session.delivery().sentHeartbeat(), timers.monotonicMillis());
+    /**
+     * The session has been sent a regular heartbeat.
+     *
+     * @param followsAllFrames false if the heartbeat may have overtaken a reply, so that its answer would prove nothing
+     */
+    void onHeartbeatSent(ClientSession session, boolean followsAllFrames) {
+        if (followsAllFrames) {
+            session.use().onHeartbeat(session.delivery().sentHeartbeat(), timers.monotonicMillis());
+        }
         boolean answersHeartbeats = session.delivery().acknowledgedHeartbeat() > 0;
         if (!answersHeartbeats) {
             leaveShardsUnusedFor(retentionMillis, session);
@@ -31,9 +38,7 @@ record UnusedShards(ShardSender shardSender, TimerWheel timers, long retentionMi
 
     void onHeartbeatAcknowledged(ClientSession session) {
         if (session.delivery().acknowledgedHeartbeat() >= session.use().datingHeartbeat()) {
-            boolean isEarly =
-                    isMemoryShort.getAsBoolean() && !session.requests().hasUnknownOutcomes();
-            leaveShardsUnusedFor(isEarly ? 0 : retentionMillis, session);
+            leaveShardsUnusedFor(isMemoryShort.getAsBoolean() ? 0 : retentionMillis, session);
         }
     }
 
@@ -43,6 +48,7 @@ record UnusedShards(ShardSender shardSender, TimerWheel timers, long retentionMi
                 || session.shards().isAwaiting()
                 || !session.delivery().hasWrittenAll()
                 || session.delivery().owesLoss()
+                || session.use().expectsResendSince(nowMillis - retentionMillis)
                 || session.use().pinnedMillis(nowMillis) > 0) {
             return;
         }
@@ -50,7 +56,7 @@ record UnusedShards(ShardSender shardSender, TimerWheel timers, long retentionMi
             if (session.use().isUnusedSince(shard, nowMillis - millis)
                     && !session.shards().isUnconfirmed(shard)
                     && !shardSender.hasGrantOrRequest(session, shard)) {
-                shardSender.leave(session, shard);
+                shardSender.leave(session, shard, retentionMillis);
             }
         }
     }

@@ -171,11 +171,6 @@ public final class PendingRequests {
         }
     }
 
-    /** Whether the client has yet to resend a request to learn its outcome. */
-    public boolean hasUnknownOutcomes() {
-        return !unknownOutcomes.isEmpty();
-    }
-
     long bytes() {
         return (long) SessionBytes.ENTRY_BYTES * unknownOutcomes.size()
                 + (latestAcquire == null

@@ -21,7 +21,8 @@ public final class ShardUse {
 
     private static final int ANSWERED_UP_TO_ID = 1;
     private static final int FORGOTTEN_UP_TO_ID = 2;
-    private static final int COLUMNS = 3;
+    private static final int FORGOTTEN_UNTIL_MILLIS = 3;
+    private static final int COLUMNS = 4;
 
     private final BitSet usedSinceHeartbeat = new BitSet();
 
@@ -30,6 +31,7 @@ public final class ShardUse {
 
     private long datingHeartbeat;
     private long pinnedUntilMillis = Long.MIN_VALUE;
+    private long resendExpectedAtMillis = Long.MIN_VALUE;
 
     public void onUsed(int shard) {
         usedSinceHeartbeat.set(shard);
@@ -37,6 +39,7 @@ public final class ShardUse {
 
     /** The shard has cached a reply to the request with this id. */
     public void onAnswered(int shard, long requestId) {
+        onUsed(shard);
         raise(shard, ANSWERED_UP_TO_ID, requestId);
     }
 
@@ -56,28 +59,46 @@ public final class ShardUse {
         return !usedSinceHeartbeat.get(shard) && get(shard, USED_AT_MILLIS) <= millis;
     }
 
-    /** The shard has been told to forget the session, and with it all replies so far. */
-    public void onForgetting(int shard) {
-        raise(shard, FORGOTTEN_UP_TO_ID, get(shard, ANSWERED_UP_TO_ID));
+    /** The client may lack a reply, and is likely to resend its request. */
+    public void expectResend(long nowMillis) {
+        resendExpectedAtMillis = nowMillis;
     }
 
-    /** Whether the shard may have executed a request with this id, and would not recognize it again. */
-    public boolean isForgotten(int shard, long requestId) {
-        return requestId <= get(shard, FORGOTTEN_UP_TO_ID);
+    public boolean expectsResendSince(long millis) {
+        return resendExpectedAtMillis > millis;
+    }
+
+    /** The shard has been told to forget the session, and with it the replies that it would have kept for this long. */
+    public void onForgetting(int shard, long retentionMillis) {
+        forget(shard, get(shard, ANSWERED_UP_TO_ID), get(shard, USED_AT_MILLIS) + retentionMillis);
+    }
+
+    /** Whether the shard may have executed a request with this id, and has dropped the reply before its time. */
+    public boolean isForgotten(int shard, long requestId, long nowMillis) {
+        return requestId <= forgottenUpToId(shard, nowMillis);
     }
 
     /** By shard, the highest id that {@link #isForgotten}. */
-    public List<Long> forgottenUpToIds() {
+    public List<Long> forgottenUpToIds(long nowMillis) {
         return IntStream.range(0, rows.length / COLUMNS)
-                .mapToObj(shard -> get(shard, FORGOTTEN_UP_TO_ID))
+                .mapToObj(shard -> forgottenUpToId(shard, nowMillis))
                 .toList();
     }
 
     /** Takes over the {@link #forgottenUpToIds} of the session's former gateway. */
-    public void addForgotten(List<Long> upToIds) {
+    public void addForgotten(List<Long> upToIds, long untilMillis) {
         for (int shard = 0; shard < upToIds.size(); shard++) {
-            raise(shard, FORGOTTEN_UP_TO_ID, upToIds.get(shard));
+            forget(shard, upToIds.get(shard), untilMillis);
         }
+    }
+
+    private void forget(int shard, long upToId, long untilMillis) {
+        raise(shard, FORGOTTEN_UP_TO_ID, upToId);
+        set(shard, FORGOTTEN_UNTIL_MILLIS, untilMillis);
+    }
+
+    private long forgottenUpToId(int shard, long nowMillis) {
+        return nowMillis < get(shard, FORGOTTEN_UNTIL_MILLIS) ? get(shard, FORGOTTEN_UP_TO_ID) : 0;
     }
 
     /** Keeps the session in its shards until this time, because only its epoch there stops the late requests of a former gateway. */

@@ -24,6 +24,7 @@ class UnusedShardsTest {
     /** The time for which replies are kept, and three heartbeats. */
     private static final long LEAVING_MILLIS = 75_000;
 
+    private static final long EARLY_LEAVING_MILLIS = 14_000;
     private static final long REMEMBERED_MILLIS = 300_000;
     private static final int SHARDS = 4;
     private static final int DOCUMENTS = 12;
@@ -44,6 +45,21 @@ class UnusedShardsTest {
 
     private static JsonObject write(TestClient page, String value) {
         return page.request("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", value));
+    }
+
+    private static String storage(TestClient client) {
+        return client.callSuccessfully("getChannelMetadata", "channel", "c").encode();
+    }
+
+    /** Starts a cluster in which held locks take more than half of the memory for state. */
+    private void makeMemoryShort() {
+        cluster = SimulatedCluster.of(
+                3, "cluster.shards", "" + SHARDS, "limits.stateBytes", "1000000", "limits.statePercentPerUser", "100");
+        TestClient crowd = cluster.login(2, "crowd");
+        for (int i = 0; cluster.metric("rtm_state_bytes", 0) < 750_000; i++) {
+            crowd.callSuccessfully("acquireLock", "channel", "crowded" + i % 40, "lockName", "l" + i, "create", true);
+            cluster.runFor(200);
+        }
     }
 
     private long shardsKnowing(TestClient client) {
@@ -85,11 +101,23 @@ class UnusedShardsTest {
     }
 
     @Test
-    void oldRequest_isNotExecutedAgain_hereOrAtTheNextGateway() {
+    void requestThatTheClientHeldBack_isExecutedAfterLeaving() {
+        TestClient alice = cluster.login(0, "alice");
+        JsonObject heldBack = write(alice, "held back");
+        alice.callSuccessfully(write(alice, "first"));
+        cluster.runFor(LEAVING_MILLIS);
+        assertThat(shardsKnowing(alice)).isZero();
+
+        alice.callSuccessfully(heldBack);
+    }
+
+    @Test
+    void afterLeavingEarly_oldRequestIsNotExecutedAgain_hereOrAtTheNextGateway() {
+        makeMemoryShort();
         TestClient alice = cluster.login(0, "alice");
         JsonObject old = write(alice, "old");
         alice.callSuccessfully(old);
-        cluster.runFor(LEAVING_MILLIS);
+        cluster.runFor(EARLY_LEAVING_MILLIS);
         assertThat(shardsKnowing(alice)).isZero();
         alice.callSuccessfully(write(alice, "new"));
 
@@ -97,8 +125,44 @@ class UnusedShardsTest {
         TestClient moved = cluster.resume(1, alice);
         moved.callRefused(-12018, old);
 
-        assertThat(moved.callSuccessfully("getChannelMetadata", "channel", "c").encode())
-                .contains("\"new\"");
+        assertThat(storage(moved)).contains("\"new\"");
+    }
+
+    @Test
+    void afterLeavingEarly_requestThatTheClientHeldBack_isRefusedOnlyWhileRepliesAreKept() {
+        makeMemoryShort();
+        TestClient alice = cluster.login(0, "alice");
+        JsonObject heldBack = write(alice, "held back");
+
+        for (int round = 0; round < 4; round++) {
+            alice.callSuccessfully(write(alice, "round " + round));
+            cluster.runFor(EARLY_LEAVING_MILLIS);
+            alice.callRefused(-12018, heldBack);
+        }
+        cluster.runFor(EARLY_LEAVING_MILLIS);
+
+        alice.callSuccessfully(heldBack);
+    }
+
+    @Test
+    void sessionThatHasResumed_keepsItsReplies_alsoWhenMemoryIsShortAndItsNodeDies() {
+        makeMemoryShort();
+        TestClient alice = cluster.login(0, "alice");
+        JsonObject unanswered = write(alice, "alice");
+        alice.callSuccessfully(unanswered);
+        alice.disconnect();
+        TestClient resumed = cluster.resume(0, alice);
+        TestClient bob = cluster.login(1, "bob");
+        bob.callSuccessfully(write(bob, "bob"));
+        cluster.runFor(EARLY_LEAVING_MILLIS);
+
+        cluster.kill(0);
+        cluster.runFor(8_000);
+        TestClient moved = cluster.resume(1, resumed);
+        moved.callSuccessfully(unanswered);
+
+        assertThat(moved.loginReply.getBoolean("resumed")).isTrue();
+        assertThat(storage(moved)).contains("\"bob\"").doesNotContain("\"alice\"");
     }
 
     @Test
