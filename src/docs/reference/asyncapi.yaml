@@ -2181,7 +2181,7 @@ components:
         - name: notAdmitted
           summary: The lock is moderated, and the request does not wait.
           payload: {id: 2, errorCode: -14007, timestamp: 1764100000000, operation: RTMAcquireOperation,
-            reason: "the lock is moderated: use 'retry' to wait for an admission", channel: room, channelType: MESSAGE, lockName: stage,
+            reason: "the lock is moderated: wait in its queue for an admission", channel: room, channelType: MESSAGE, lockName: stage,
             detail: {cause: NOT_ADMITTED, owner: "", since: 0, waiters: 0}, retryable: false}
         - name: moderated
           summary: A moderated lock cannot be part of a list.

@@ -14,7 +14,7 @@ import { documentRoutes } from "./documents.js";
 import { formRoute } from "./form.js";
 import { locks, tokenRoute } from "./lock-service.js";
 import { clientOf, rtm } from "./locks.js";
-import { withDailyReport } from "./report.js";
+import { withDailyReport } from "./daily-report.js";
 import { closeRoom, openRoom, roomToken, whoSpoke } from "./rooms.js";
 import { createSeat } from "./seats.js";
 import { saveTitle } from "./storage.js";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.json.JsonObject;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -40,10 +41,16 @@ class ProtocolTest {
 
     @Test
     void errorCodes_areListed_withWhetherARetryMaySucceed() {
-        Set<String> codes = API.examples("failure").stream()
+        // A cause can rule out the retry that its code allows.
+        Map<Integer, Boolean> mayRetry = API.examples("failure").stream()
                 .map(AsyncApi.Example::payload)
-                .map(failure -> failure.getInteger("errorCode") + (failure.getBoolean("retryable") ? " yes" : " no"))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toMap(
+                        failure -> failure.getInteger("errorCode"),
+                        failure -> failure.getBoolean("retryable"),
+                        Boolean::logicalOr));
+        List<String> codes = mayRetry.entrySet().stream()
+                .map(code -> code.getKey() + (code.getValue() ? " yes" : " no"))
+                .toList();
 
         assertThat(PROTOCOL.tableRows("Error codes").stream().map(row -> row.get(0) + " " + row.get(4)))
                 .containsExactlyInAnyOrderElementsOf(codes);

@@ -9,6 +9,7 @@ import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.lock.model.Operation;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class RightsOverTheWireTest {
     private static final String SECRET = "a secret that is long enough to sign";
     private static final Set<Integer> FORBIDDEN = Set.of(-14010, -12020);
+    private static final Set<Operation> NAME_A_WAITER =
+            Set.of(Operation.ADMIT_WAITER, Operation.MOVE_WAITER, Operation.DROP_WAITER);
 
     @Test
     void request_isAllowedOnlyWithTheRightInTheToken() {
@@ -45,6 +48,12 @@ class RightsOverTheWireTest {
         JsonObject request = client.request(row.operation().op(), "channel", "room");
         if (row.operation().isStorage()) {
             return request.put("data", MetadataItems.of("k", "v"));
+        }
+        if (NAME_A_WAITER.contains(row.operation())) {
+            request.put("userId", "bob");
+        }
+        if (row.operation() == Operation.MOVE_WAITER) {
+            request.put("position", 1);
         }
         return row.isLockSpecific() ? request.put("lockName", "door") : request;
     }
