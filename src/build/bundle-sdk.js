@@ -114,10 +114,8 @@ function typesForRequire(source, types, isCore) {
 }
 
 /**
- * An entry point as a page imports it from a node: one ES module that wraps the CommonJS bundle.
- *
- * A browser caches each file separately, and may get them from different nodes during an upgrade. The source modules fit together only
- * within a release. These files import nothing but the client, the handle and the app's framework, whose interfaces stay compatible.
+ * An entry point as a page imports it from a node: one ES module that wraps the CommonJS bundle, and imports nothing but the client, the
+ * handle and the app's framework.
  * @param {string} source @param {string} types @param {string} bundled the bundle for `require` @param {boolean} isCore
  */
 function servedModule(source, types, bundled, isCore) {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Compares JSON values. The order of an object's keys never matters, because databases change it.
- * @format
- */
+/** Compares JSON values, ignoring the order of keys, because databases change it. @format */
 import { digitsOf } from "../base/values.js";
-import { hasSameHidden, isObject } from "./content.js";
+import { isObject, isSameEdit } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Base } from "./save-state.js" */
@@ -48,11 +45,7 @@ export const trimmed = (json = "null") =>
 export const isSameTrimmed = (a, b) => isSameValue(trimmed(a), trimmed(b));
 
 /** Like `isSameEdit`, for a comparison with stored data. @param {Content} a @param {Content} b */
-export function isSameContent(a, b) {
-  if (a === b) return true;
-  const isComparable = !!a.json && !a.isOpaque && !b.isOpaque;
-  return isComparable && isSameJson(a.json, b.json) && hasSameHidden(a, b);
-}
+export const isSameContent = (a, b) => isSameEdit(a, b, isSameJson);
 
 /** A document that does not exist yet may have the version null. @param {unknown} version */
 export const isVersion = (version) => version !== undefined && version !== null;

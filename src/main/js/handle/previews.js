@@ -1,36 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Calls the app's `preview` while a handle waits for the lock, and again whenever its position in
- * the queue changes.
- * @format
- */
+/** Calls the app's `preview` while a handle waits, and again at each new position. @format */
 import { startTimer } from "../base/clock.js";
 import { contentOf } from "./content.js";
 import { fieldOf, requireSuccess } from "./results.js";
 import { previewPauseMs } from "./retry-policy.js";
 import { isInQueue } from "./shared-claims.js";
-/** @import { State } from "./editing.js" */
+/** @import { Handle, State } from "./editing.js" */
 
-/**
- * The position of a handle that has nothing to show yet. A failure there is ignored, because a load
- * or another preview follows.
- */
+/** The position of a handle with nothing to show yet. A load or another preview follows it. */
 const OPENING = -1;
 
-/**
- * @param {import("../locks/writers.js").Writers} writers
- * @param {import("./drafts.js").Drafts} drafts
- * @param {import("./options.js").LatestSettings} settings
- * @param {import("./saver.js").Saver} saver
- * @param {import("./editing.js").Problems} problems
- * @param {() => void} onChange
- */
-export function createPreviews(writers, drafts, settings, saver, problems, onChange) {
+/** @param {Handle} handle @param {import("./saver.js").Saver} saver @param {() => void} onChange */
+export function createPreviews({ port: { writers }, drafts, settings, problems }, saver, onChange) {
   const { lock, options, previewsAtOnce } = settings;
-  /**
-   * Identifies the latest call of `preview`, so that the results of earlier calls can be ignored.
-   * @type {{ position: number } | undefined}
-   */
+  /** Only the result of the latest call counts. @type {{ position: number } | undefined} */
   let latest;
   /** @type {import("../base/internal.js").Timer} */
   let retryTimer;

@@ -23,10 +23,7 @@ import { identityOf } from "../base/values.js";
 /** @type {QueueEntry[]} */
 export const NO_WAITERS = [];
 
-/**
- * After waiting this long behind another call of the same client, the handle shows an error, because the app may have forgotten to release
- * that call's grant.
- */
+/** A longer wait behind another call of the same client is an error, because the app may have forgotten to release its grant. */
 const OWN_CALL_MS = 5000;
 
 /** @param {HandlePort} port @param {Member} first @param {() => void} onOver */
@@ -41,12 +38,8 @@ function createSharedClaim(port, first, onOver) {
   };
   const wakeMembers = () => queueMicrotask(() => set({}));
 
-  /**
-   * Merges the options of the handles that share this claim. The handle that joined last wins, except that `retry` is set if any handle
-   * sets it.
-   * @returns {ClaimOptions}
-   */
-  const options = () => {
+  /** The member that joined last wins, except that any member can set `retry`. @returns {ClaimOptions} */
+const options = () => {
     const all = [...members].map((member) => member.options());
     const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
     // These two options are mutually exclusive, so both must come from the same member.
@@ -95,11 +88,8 @@ function createSharedClaim(port, first, onOver) {
     waiters: NO_WAITERS,
     /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
-    /**
-     * The error that tells the app that other code of the same client is blocking the lock. It is set at once if that code is a handle or
-     * `keepLock`, which may hold the lock indefinitely, and otherwise after `OWN_CALL_MS`.
-     */
-    obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
+    /** Says that other code of the client blocks the lock: at once for a handle or `keepLock`, and otherwise after `OWN_CALL_MS`. */
+obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
 
   const explainWait = () => state.isQueued && set({ obstacle: port.waitsForItself(options()) });

@@ -7,8 +7,7 @@
  * ticket, whatever its age.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks
- * for a ticket, the handle delays the release by a short grace period, so that the app can still
- * use the ticket.
+ * for a ticket, the release waits for a short grace period, so that the ticket can still be used.
  * @format
  */
 import { ignore } from "../base/promises.js";
@@ -26,33 +25,20 @@ export const freshTicket = (ticket) => ticket(FRESH);
 const GRACE_MS = 1000;
 /** A ticket is reused during this part of its lifetime. The rest is for its way to the backend. */
 const REUSED_PART = 0.7;
-/**
- * Even with a long ttl, only a recent ticket shows that the service can still be reached, and that
- * the lock has not been revoked.
- */
+/** Only a recent ticket shows that the service can be reached, and has not revoked the lock. */
 const REUSED_MS_MAX = 6000;
-/**
- * An edit renews the ticket this long before its reuse ends. It is also the shortest time between
- * two renewals.
- */
+/** How long before its reuse ends an edit renews a ticket, and the least time between renewals. */
 const RENEWAL_MS = 2000;
 
-/**
- * `iat` is rounded down, so up to a second of the stated lifetime is over when the ticket is
- * issued.
- * @param {string} ticket
- */
+/** `iat` is rounded down, so a ticket may be a second old when issued. @param {string} ticket */
 function lifetimeMsOf(ticket) {
   const { iat = 0, exp = 0 } = claimsOfTicket(ticket);
   return 1000 * (exp - iat - 1);
 }
 
-/**
- * @param {import("../api/handle-port.js").HandlePort} port
- * @param {() => boolean} saves whether the app has the option `save`
- * @param {() => void} onChange
- */
-export function createTickets({ now, grants }, saves, onChange) {
+/** @param {import("./editing.js").Handle} handle */
+export function createTickets({ port: { now, grants }, settings, onChange }) {
+  const saves = () => !!settings.options().save;
   let asking = 0;
   let graceEndsAt = 0;
   const areUsed = () => asking > 0 || graceEndsAt > 0;
@@ -64,15 +50,9 @@ export function createTickets({ now, grants }, saves, onChange) {
     let reusedUntil = -Infinity;
     let renewsAt = -Infinity;
     let isLeaving = false;
-    /**
-     * Resolves when the request in the background has ended.
-     * @type {Promise<unknown> | undefined}
-     */
+    /** The request in the background. @type {Promise<unknown> | undefined} */
     let renewal;
-    /**
-     * The `resolve` functions of the `ticket()` calls that are waiting for the service.
-     * @type {Set<(ticket: string) => void>}
-     */
+    /** The `ticket()` calls that wait for the service. @type {Set<(ticket: string) => void>} */
     const waiting = new Set();
 
     /** @param {AskedTicket} asked */

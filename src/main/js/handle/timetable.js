@@ -40,8 +40,7 @@ export function createTimetable(now) {
 
     /**
      * @param {HandleOptions} options
-     * @param {{ at?: number, cause?: string, revokedBy?: string }} end when the grant ends at the
-     *   latest, and why
+     * @param {{ at?: number, cause?: string, revokedBy?: string }} end the grant's latest end
      * @param {boolean} isWanted whether a waiter is online
      * @param {boolean} needsTicket whether a save needs one
      */

@@ -32,11 +32,8 @@ function hasChanged(content) {
   return isComparable && !hasSameHidden(content, now ?? {});
 }
 
-/**
- * @param {import("./saver.js").Machine} machine
- * @param {import("./saver.js").Handle} handle
- */
-export function createUnrecorded({ state, errorOf }, handle) {
+/** @param {import("./editing.js").Handle} handle @param {import("./saver.js").Machine} machine */
+export function createUnrecorded(handle, { state, errorOf }) {
   /** @type {{ error: Error, replacements: number } | undefined} */
   let problem;
   let hasHadEdit = false;
