@@ -71,7 +71,7 @@
     <delete dir="${manual}"/>
     <exec executable="${node}" failonerror="true"><arg value="src/manual/build.js"/><arg file="${manual}"/></exec>
     <exec executable="${esbuild}" failonerror="true">
-      <arg line="src/manual/page.js src/manual/forward.js"/>
+      <arg value="src/manual/page.js"/>
       <arg line="--bundle --splitting --minify --format=esm --target=es2022 --log-level=warning"/>
       <arg value="--outdir=${manual}"/>
     </exec>

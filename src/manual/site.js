@@ -13,7 +13,6 @@
 import { posix } from "node:path";
 import { layOut, linkBetween } from "./layout.js";
 import { listedLinksIn, render } from "./markdown.js";
-import { movedPages } from "./moved.js";
 import { referencePages } from "./reference.js";
 import { createIndex } from "./search.js";
 
@@ -104,15 +103,10 @@ export function createSite(repository) {
     .filter(({ path }) => path !== INDEX_PAGE)
     .map((page) => ({ ...page, summary: contentsFor(page).find(({ path }) => path === page.path)?.summary ?? "" }));
 
-  const moved = movedPages(repository.read("src/manual/moved.txt"), (href) => {
-    const target = targetOf(`${DOCS}/${INDEX_PAGE}`, href);
-    if (!target) throw new Error(`src/manual/moved.txt names ${href}, which does not exist.`);
-    return target;
-  });
   const present = new Map(pages.map((page) => [page.path, layOut(page, [...books, ...contentsFor(page)])]));
 
   // A node serves `x.md.html` as `x.md`.
-  const texts = new Map([...moved, ...present].map(([path, html]) => [`${path}.html`, html]));
+  const texts = new Map([...present].map(([path, html]) => [`${path}.html`, html]));
   texts.set("index.html", present.get(INDEX_PAGE) ?? "");
   texts.set(NOT_FOUND.path, layOut(NOT_FOUND, [...books, ...contentsFor(NOT_FOUND)], "{root}manual/"));
   texts.set("search-index.json", JSON.stringify(createIndex(searchable)));

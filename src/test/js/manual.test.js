@@ -102,7 +102,7 @@ public final class Grant extends Base {
 `;
 
 /** The manual with the page guides/a.md. */
-function siteWith(markdown, moved = "") {
+function siteWith(markdown) {
   const files = {
     "conf/rtm-locks.yaml": CONFIGURATION,
     "conf/nginx.conf": "",
@@ -115,7 +115,6 @@ function siteWith(markdown, moved = "") {
     "src/main/java/io/rtmlocks/client/Grant.java": JAVA,
     "src/main/java/io/rtmlocks/client/Inner.java": "final class Inner {\n    public void run() {}\n}",
     "src/main/java/io/rtmlocks/client/Base.java": "abstract class Base {\n    public void close() {}\n}",
-    "src/manual/moved.txt": moved,
     "src/docs/protocol/README.md": "# Protocol\n\n## Contents\n\n- [Frames](frames.md)\n\n## Checklist\n\n1. [Read](../b.md)",
     "src/docs/protocol/frames.md": "# Frames",
     "src/docs/internals/README.md": "# For contributors",
@@ -241,12 +240,6 @@ test("openApi_becomesAPage_withFieldsResponsesAndExamples", () => {
   assertContains(api, "<strong>the API</strong>", "<code>PATCH /leases/{id}</code>", "<td><code>id</code></td><td>path</td>");
   assertContains(api, "<td><code>seconds</code> (required)</td><td>integer, at most 60</td><td>a | b</td>", "&quot;x&quot;");
   assertContains(api, '<a href="#schema-lease">Lease</a>', '<h3 id="schema-lease">', "<code>locks[].mode</code>");
-});
-
-test("movedPage_linksToTheNewPlaceOfEachSection", () => {
-  const { texts } = siteWith("# A", "# A comment\nold/x.md b.md\nold/x.md#part guides/a.md#step\n");
-  assertContains(texts.get("old/x.md.html"), 'src="../forward.js"', 'id="page" href="../b.md"', 'id="part" href="../guides/a.md#step"');
-  assert.throws(() => siteWith("# A", "x.md y.md"), /names y.md, which does not exist/);
 });
 
 test("settings_haveTheirCommentsDefaultsAndVariables", () => {

@@ -77,18 +77,6 @@ class ManualTest {
     }
 
     @Test
-    void oldAddress_leadsToTheNewPlaceOfItsSection() throws IOException {
-        try (DemoPages pages = new DemoPages()) {
-            Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/manual/tutorial.md");
-
-            page.evaluate("location = 'reference/protocol/errors.md#close-codes'");
-            assertThat(page).hasURL(Pattern.compile("/manual/reference/errors.md#close-codes$"));
-            page.evaluate("location = 'protocol/errors.md#unknown'");
-            assertThat(page).hasURL(Pattern.compile("/manual/reference/errors.md$"));
-        }
-    }
-
-    @Test
     void eachKindOfPage_isAccessibleInBothThemes() throws IOException {
         try (DemoPages pages = new DemoPages()) {
             for (String name : List.of("README", "operating/runbook", "reference/http-api", "reference/sdk/react")) {

@@ -49,18 +49,6 @@ class ServedManualTest {
     }
 
     @Test
-    void everyOldAddress_leadsToItsTarget() throws IOException {
-        List<URI> addresses = Files.readAllLines(Path.of("src/manual/moved.txt")).stream()
-                .filter(line -> !line.startsWith("#"))
-                .map(line -> URI.create("/manual/" + line.split(" ", -1)[0]))
-                .toList();
-
-        assertThat(addresses).isNotEmpty().allMatch(this::exists);
-        assertThat(addresses.stream().map(URI::getPath).distinct().flatMap(this::deadLinksOn))
-                .isEmpty();
-    }
-
-    @Test
     void everyPage_isMarkedInItsSidebar() throws IOException {
         assertThat(pages())
                 .allMatch(
