@@ -186,8 +186,7 @@ auth:
   # The secret for HS256. It must be at least 32 bytes long and the same on all nodes. Anyone who knows it can log in as any user. It is
   # never printed. Prefer RTM_AUTH_HMAC_SECRET, or a file named by RTM_AUTH_HMAC_SECRET_FILE, to writing it in this file.
   # Save its file as UTF-8 without a byte order mark, because your backend might read the mark as a part of the secret. If the file begins
-  # with such a mark, the node warns with secret-ambiguous. While hmacSecretAlso is empty, it also accepts tokens that were signed with the
-  # mark as a part of the secret.
+  # with such a mark, the node warns with secret-ambiguous.
   hmacSecret: ""
   # A second accepted secret, for rotating the secret without refusing valid tokens. First set the new secret here on all nodes, with a
   # rolling restart. Then make your backend sign with it. Once the old tokens have expired, move it to hmacSecret, clear this setting, and

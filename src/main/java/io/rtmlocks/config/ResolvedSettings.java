@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
-import io.rtmlocks.auth.TokenKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +67,6 @@ public final class ResolvedSettings {
         new TreeMap<>(environment).forEach((variable, value) -> readVariable(variable, value));
         Arrays.stream(ConfigKey.values()).filter(ConfigKey::isSecret).forEach(key -> readSecret(key, environment));
         new TreeMap<>(overrides).forEach(this::override);
-        acceptVerbatimLoginSecret();
         for (ConfigKey key : ConfigKey.values()) {
             String problem = value(key).hasPlaceholder()
                     ? Value.PLACEHOLDER_PROBLEM + String.join(" or ", key.environmentVariables())
@@ -225,20 +223,6 @@ public final class ResolvedSettings {
         } catch (ConfigException e) {
             problems.addAll(e.problems());
             invalidKeys.add(key);
-        }
-    }
-
-    /**
-     * If the login secret's file has a byte order mark, a backend that reads the same file might treat the mark as a part of the secret.
-     * That variant is therefore accepted too, as {@code auth.hmacSecretAlso}, unless that setting is in use.
-     */
-    private void acceptVerbatimLoginSecret() {
-        Secret secret = secrets.get(ConfigKey.AUTH_HMAC_SECRET);
-        if (secret != null
-                && !secret.verbatim().equals(secret.value())
-                && TokenKey.isLongSecret(secret.verbatim())
-                && value(ConfigKey.AUTH_HMAC_SECRET_ALSO).text.isEmpty()) {
-            set(ConfigKey.AUTH_HMAC_SECRET_ALSO, secret.verbatim(), "auth.hmacSecret, read verbatim");
         }
     }
 

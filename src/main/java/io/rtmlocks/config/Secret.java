@@ -17,11 +17,10 @@ import java.util.regex.Pattern;
  * A secret or a token from the environment. It is either the value of a variable, or the content of a file, as Docker and Kubernetes
  * provide secrets; the variable with the suffix {@code _FILE} then names that file. Surrounding white space is removed.
  *
- * @param verbatim the secret as another program would read it if it simply decoded the bytes as UTF-8, keeping byte order marks and line
- *     endings
- * @param isText false if the file is binary, in which case {@code value} equals {@code verbatim}
+ * @param isText false if the file is binary
+ * @param isPlain whether the value is what another program reads if it simply decodes the bytes as UTF-8
  */
-public record Secret(String value, String verbatim, boolean isText) {
+public record Secret(String value, boolean isText, boolean isPlain) {
     static final String FILE_SUFFIX = "_FILE";
 
     private static final int FILE_BYTES_MAX = 65_536;
@@ -43,8 +42,7 @@ public record Secret(String value, String verbatim, boolean isText) {
         String value = environment.get(variable);
         String fileName = environment.get(variable + FILE_SUFFIX);
         if (fileName == null) {
-            return Optional.ofNullable(value)
-                    .map(text -> new Secret(TextFile.normalize(text).strip(), text.strip(), true));
+            return Optional.ofNullable(value).map(text -> ofText(TextFile.normalize(text), text));
         }
         if (value != null) {
             throw new ConfigException(
@@ -65,15 +63,19 @@ public record Secret(String value, String verbatim, boolean isText) {
     }
 
     private static Secret in(TextFile file, boolean mayBeBinary) throws UnreadableFileException {
-        String verbatim = new String(file.bytes(), StandardCharsets.UTF_8).strip();
+        String raw = new String(file.bytes(), StandardCharsets.UTF_8);
         try {
-            return new Secret(file.text().strip(), verbatim, true);
+            return ofText(file.text(), raw);
         } catch (UnreadableFileException e) {
             if (!mayBeBinary) {
                 throw e;
             }
-            return new Secret(verbatim, verbatim, false);
+            return new Secret(raw.strip(), false, true);
         }
+    }
+
+    private static Secret ofText(String text, String raw) {
+        return new Secret(text.strip(), true, text.strip().equals(raw.strip()));
     }
 
     /**
@@ -84,10 +86,9 @@ public record Secret(String value, String verbatim, boolean isText) {
         if (!isText) {
             return Optional.of("is not text, so only a node with the very same file has the same secret");
         }
-        if (!value.equals(verbatim)) {
-            return Optional.of(
-                    "has a byte order mark or Windows line endings, or is not in UTF-8. This release reads only"
-                            + " its text, but nodes of earlier releases and other programs may read another secret");
+        if (!isPlain) {
+            return Optional.of("has a byte order mark or Windows line endings, or is not in UTF-8."
+                    + " The node reads only its text, but other programs may read another secret");
         }
         return value.codePoints()
                 .filter(Secret::isInvisible)

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -76,7 +75,7 @@ class FilesOfUsersTest {
     }
 
     @Test
-    void loginSecretWithMark_isAlsoAcceptedVerbatimWithAWarning() throws IOException {
+    void loginSecretWithMark_isReadWithoutIt_withAWarning() throws IOException {
         Path file = SavedForm.UTF_8_WITH_MARK.write(directory.resolve("secret"), SECRET + "\n");
         for (Map<String, String> variables : List.of(
                 Map.of("RTM_AUTH_HMAC_SECRET_FILE", file.toString()),
@@ -84,15 +83,11 @@ class FilesOfUsersTest {
             ResolvedSettings settings = read(variables);
 
             assertThat(settings.toConfig().auth().hmacSecret()).isEqualTo(SECRET);
-            assertThat(settings.toConfig().auth().hmacSecretAlso()).isEqualTo("\uFEFF" + SECRET);
+            assertThat(settings.toConfig().auth().hmacSecretAlso()).isEmpty();
             assertThat(settings.secretWarnings())
                     .singleElement()
                     .asString()
                     .startsWith("auth.hmacSecret has a byte order mark");
-
-            Map<String, String> rotating = new HashMap<>(variables);
-            rotating.put("RTM_AUTH_HMAC_SECRET_ALSO", "new " + SECRET);
-            assertThat(read(rotating).toConfig().auth().hmacSecretAlso()).isEqualTo("new " + SECRET);
         }
     }
 
