@@ -5,12 +5,22 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory } from "./support/in-memory.js";
 import { inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
 
 const WINDOW = 256;
 const rows = (count) => Array.from({ length: count }, (_, i) => ({ channel: "rows", lockName: `${i}`, create: true }));
+const RATE_LIMITED = -10021;
+const write = (rtm, channel, guard) => rtm.storage.setChannelMetadata({ channel, ...guard, data: [{ key: "k", value: "v" }] });
+
+/** Returns an array that always shows how far each call has come. */
+function outcomesOf(calls) {
+  const outcomes = calls.map(() => "pending");
+  calls.forEach(async (call, i) => (outcomes[i] = await call.then(() => "ok").catch((error) => error.errorCode)));
+  return outcomes;
+}
 
 test(
   "batch_leavesAWindowAtATime_andPausesWhenThrottled",
@@ -22,7 +32,7 @@ test(
     await world.last.refuse(first, -14007);
     await turn();
     world.last.expect("acquireLock", { lockName: `${WINDOW}` });
-    await world.last.refuse(second, -10021, { retryAfterMs: 5000 });
+    await world.last.refuse(second, RATE_LIMITED, { retryAfterMs: 5000 });
     await world.last.refuse(third, -14007);
     await world.time.advance(1100);
     world.last.expectNothing();
@@ -75,3 +85,111 @@ test(
     assert.deepEqual([locks.length, locks.filter(({ owner }) => owner)], [400, []]);
   }),
 );
+
+test(
+  "waitingHandlesWithTickets_leaveRoomForOtherCalls",
+  inMemory(async ({ advance, alice, bob }) => {
+    const all = rows(300);
+    await Promise.all(all.map((row) => bob.lock.acquireLock(row)));
+    const handles = all.map((row) => lockHandle(alice, { ...row, withTicket: true }));
+    await advance(1000);
+    const calls = outcomesOf([alice.lock.getLock(DOC), alice.lock.setLock(DOC), write(alice, DOC.channel)]);
+    await advance(100);
+    assert.deepEqual(calls, ["ok", "ok", "ok"]);
+    await bob.logout();
+    await advance(1000);
+    const tickets = outcomesOf(handles.map(({ state }) => state.grant.ticket()));
+    await advance(100);
+    assert.deepEqual(tickets, Array(300).fill("ok"));
+  }),
+);
+
+test(
+  "callsThatWaitForAnotherCall_leaveRoomForOthers",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    outcomesOf(rows(WINDOW).flatMap((row) => [rtm.lock.acquireLock(row), rtm.lock.setLock(row)]));
+    for (const frame of world.last.received.splice(0)) await world.last.refuse(frame, RATE_LIMITED, { retryAfterMs: 5000 });
+    await world.time.advance(2000);
+    outcomesOf([rtm.lock.getLock(DOC)]);
+    world.last.expect("getLock");
+  }),
+);
+
+for (const [name, call] of [
+  ["getLock", (rtm, channel) => rtm.lock.getLock({ channel })],
+  ["getChannelMetadata", (rtm, channel) => rtm.storage.getChannelMetadata({ channel })],
+]) {
+  test(
+    `workUnderAGrant_passesAThrottledBatchOf_${name}_butNotTheEarlierCallsOfItsChannel`,
+    inMemory(async ({ service, advance, alice, sent }) => {
+      const grant = await alice.lock.acquireLock({ ...DOC, create: true });
+      for (let i = 0; i < 2000; i++) service.refuseNext(name, RATE_LIMITED);
+      outcomesOf(rows(1000).map(({ lockName }) => call(alice, lockName)));
+      await advance(100);
+      service.refuseNext("getTicket", RATE_LIMITED);
+      const ticket = outcomesOf([grant.ticket()]);
+      await advance(1600);
+      assert.deepEqual(ticket, ["ok"]);
+      sent.length = 0;
+      const guarded = outcomesOf([write(alice, DOC.channel, DOC)]);
+      await advance(10);
+      assert.deepEqual(guarded, ["ok"]);
+      const calls = outcomesOf([write(alice, DOC.channel), write(alice, DOC.channel), alice.lock.releaseLock(grant)]);
+      await advance(10);
+      assert.deepEqual(calls, ["ok", "ok", "ok"]);
+      assert.deepEqual(
+        sent.filter(({ channel }) => channel === DOC.channel).map(({ op }) => op),
+        [...Array(3).fill("setChannelMetadata"), "releaseLock"],
+      );
+    }),
+  );
+}
+
+test(
+  "reads_doNotWaitBehindThrottledAcquires",
+  inMemory(async ({ service, advance, alice }) => {
+    for (let i = 0; i < 2000; i++) service.refuseNext("acquireLock", RATE_LIMITED);
+    outcomesOf(rows(1000).map((row) => alice.lock.acquireLock(row)));
+    await advance(100);
+    const reads = outcomesOf(rows(600).flatMap(() => [alice.storage.getChannelMetadata(DOC), alice.lock.getLock(DOC)]));
+    await turn();
+    assert.deepEqual(reads, Array(1200).fill("ok"));
+  }),
+);
+
+test(
+  "logout_followsTheWholeBatch_andTheRetryOfACommit",
+  inMemory(async ({ service, advance, alice, bob }) => {
+    await alice.lock.acquireLock({ ...DOC, create: true });
+    service.refuseNext("commitLock", RATE_LIMITED);
+    const commit = alice.lock.commitLock({ ...DOC, storage: [{ key: "k", value: "v" }] });
+    const calls = outcomesOf([commit, ...rows(600).map((row) => alice.lock.setLock(row)), alice.logout()]);
+    await advance(1600);
+    assert.deepEqual(calls, Array(602).fill("ok"));
+    assert.equal((await bob.lock.getLock({ channel: "rows" })).totalLocks, 600);
+  }),
+);
+
+for (const [name, end] of [
+  ["afterTwoSeconds", (world) => world.time.advance(2000)],
+  ["whenThePageIsLeft", (_world, page) => page.fire("pagehide", { persisted: false })],
+]) {
+  test(
+    `logout_withoutReplies_sendsTheRestOfTheBatch_${name}`,
+    inWorld(async (world) => {
+      const page = await world.page();
+      const rtm = await page.loggedIn();
+      const { received } = world.last;
+      outcomesOf(rows(400).map((row) => rtm.lock.setLock(row)));
+      const logout = outcomesOf([rtm.logout()]);
+      await end(world, page);
+      assert.deepEqual(
+        received.map(({ op }) => op).filter((op) => op !== "ping"),
+        [...Array(400).fill("setLock"), "logout"],
+      );
+      await world.time.advance(2000);
+      assert.deepEqual(logout, ["ok"]);
+    }),
+  );
+}

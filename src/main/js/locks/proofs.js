@@ -48,11 +48,13 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
 
   /**
    * Asks for a ticket right behind an acquire. The node holds the request back until it has answered the acquire. A node up to 1.2.0
-   * refuses it at once if the acquire has to wait.
+   * refuses it at once if the acquire has to wait. If the acquire itself is held back, the ticket is requested only after the grant.
    * @param {Request} acquire
    * @returns {FirstTicket}
    */
   const askBehind = (acquire) => {
+    const askNow = (/** @type {Acquired} */ granted) => ({ askedAt: now(), promise: getTicket(lockRefOf(granted)) });
+    if (requests.isPostponed(acquire)) return askNow;
     const request = requests.start("getTicket", { ...lockRefOf(acquire.fields), afterAcquire: true }, { waitMs: Infinity });
     request.promise.catch(ignore);
     acquire.promise.catch((error) => requests.abandon(request, error));
@@ -63,7 +65,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       const askedAt = Math.max(request.sentAt ?? 0, grantedAt);
       if (requests.get(request.id) !== request || askedAt < earliest) {
         requests.abandon(request, "outdated");
-        return { askedAt: now(), promise: getTicket(lock) };
+        return askNow(granted);
       }
       requests.endWait(request);
       request.onReply = ({ ticket, endsInMs }) => {

@@ -34,6 +34,8 @@ import { notePageUser } from "../base/page-user.js";
 /** @import { Request, Start } from "../transport/requests.js" */
 
 const LOGOUT_MS = 2000;
+/** How long a logout waits for the earlier calls, before it is sent itself. */
+const LAST_CALLS_MS = 2000;
 /** Converts an event type of the wire protocol to the SDK's event name, such as `LOCK_LOST` to `lockLost`. */
 const eventNameOf = (type = "") => type.toLowerCase().replace(/_./g, ([, letter]) => letter.toUpperCase());
 
@@ -501,27 +503,29 @@ export function createSession(options, emit) {
     lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
     if (lastSaves.length) await Promise.all(lastSaves);
-    requests.flush();
     end("LOGOUT");
-    for (const request of requests.all()) if (request.op === "acquireLock") requests.abandon(request, "logged out", true);
-    const isKnown = loginReply && !connection.isOff();
+    requests.endAcquires();
     const isPassedOn = !loginReply && storedSession.resumeToken();
     // Update the stored session now, because the next client of this page may log in before the service has answered.
     if (isPassedOn) {
       storedSession.passOn();
       storedSession.leaveSlot();
     } else storedSession.remove();
-    const reply = isKnown && (await sendLogout());
+    const reply = canLogOut() && (await sendLogout());
     const code = !reply && storedSession.canResume() ? PAGE_LEFT : undefined;
     forget();
     connection.close({ state: "IDLE", reason: "logged out", code });
     return reply || { errorCode: 0, timestamp: Date.now() };
   };
 
-  const sendLogout = () => {
+  const canLogOut = () => !!loginReply && !connection.isOff();
+
+  /** @returns {Promise<Reply | void>} */
+  const sendLogout = () => new Promise((resolve) => {
+    const send = () => requests.start("logout", {}, { deadlineMs: LOGOUT_MS }).promise.catch(ignore);
     connection.open();
-    return requests.start("logout", {}, { deadlineMs: LOGOUT_MS }).promise.catch(ignore);
-  };
+    requests.afterPending(LAST_CALLS_MS, () => resolve(canLogOut() ? send() : undefined));
+  });
 
   function logout() {
     endings++;

@@ -17,7 +17,7 @@
  * A channel's storage is shared by its locks. So its reads, writes and commits also wait for a commit to it that is refused or waiting. A
  * read or write that waits is overtaken neither by them, nor by a request that frees a lock of the channel. It is never repeated here.
  *
- * At a logout, or when the page is left, there is no time to wait for replies: whatever is waiting leaves at once, in its order.
+ * An urgent request passes its urgency on to those that it waits for (pacing.js). A flushed one waits for nothing (last-calls.js).
  *
  * A request counts as *refused* from a temporary refusal until its reply. An acquire with `retry` may be queued for hours, so it counts as
  * refused only until it has been sent again. The service does not acknowledge a wait either. But a node refuses a request before it answers
@@ -65,7 +65,6 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
  * @typedef {object} Place
  * @property {string[]} keys the locks that the request changes, or that guard it
  * @property {Set<Request>} followers the requests that wait for it because of the channel's storage or removal
- * @property {boolean} [isFlushed] it waits for nothing
  * @property {boolean} isRefused
  * @property {boolean} isHeldBack it is due, and waits for an earlier request
  * @property {boolean} keepsTurn it has been sent before, so it does not overtake again, even if it is urgent
@@ -75,7 +74,7 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
  */
 
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
-const isStorageCall = (/** @type {Request} */ { op }) => op.endsWith("ChannelMetadata");
+export const isStorageCall = (/** @type {Request} */ { op }) => op.endsWith("ChannelMetadata");
 const usesStorage = (/** @type {Request} */ request) =>
   isStorageCall(request) || (request.op === "commitLock" && !!Object(request.fields).storage);
 
@@ -88,8 +87,9 @@ export const hadNoEffect = (reply) => !!reply.errorCode || reply.cancelled === f
 /**
  * @param {(request: Request) => void} transmit sends a request that was held back
  * @param {() => Promise<unknown>} sendPing
+ * @param {(request: Request) => void} hurry called if an urgent request has to wait for this one
  */
-export function createLockOrder(transmit, sendPing) {
+export function createLockOrder(transmit, sendPing, hurry) {
   /** @type {Map<Request, Place>} */
   const places = new Map();
   /** The pending requests of each lock, oldest first. @type {Map<string, Request[]>} */
@@ -113,6 +113,9 @@ export function createLockOrder(transmit, sendPing) {
   const isPostponed = (/** @type {Request} */ request) => isRefused(request) || isHeldBack(request);
   const mayBeRefused = (/** @type {Request} */ request) => isPostponed(request) || !places.get(request)?.ping?.isAnswered;
 
+  /** Lets a request try again if it is held back. @param {Request} request */
+  const resume = (request) => queueMicrotask(() => isHeldBack(request) && transmit(request));
+
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
     const next = neighbours(request, (queue, index) =>
@@ -122,7 +125,7 @@ export function createLockOrder(transmit, sendPing) {
         .slice(0, 1),
     );
     const followers = places.get(request)?.followers;
-    for (const each of [...next, ...(followers ?? [])]) queueMicrotask(() => isHeldBack(each) && transmit(each));
+    for (const each of [...next, ...(followers ?? [])]) resume(each);
     followers?.clear();
   };
 
@@ -169,6 +172,7 @@ export function createLockOrder(transmit, sendPing) {
     before,
     after,
     isPostponed,
+    resume,
 
     /** @param {Request} request */
     add(request) {
@@ -196,21 +200,11 @@ export function createLockOrder(transmit, sendPing) {
       removals.delete(request);
     },
 
-    /**
-     * Lets none of the pending requests wait any longer.
-     * @returns {Request[]} those to send now, oldest first: the ones that are held back, and the refused ones ahead of them
-     */
-    flush() {
-      for (const place of places.values()) place.isFlushed = true;
-      const isAwaited = (/** @type {Request} */ request) => !!places.get(request)?.followers.size || after(request).some(isHeldBack);
-      return [...places.keys()].filter((request) => isHeldBack(request) || (request.backoff && isAwaited(request)));
-    },
-
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */
     holdsBack(request) {
       const place = places.get(request);
       if (!place) return false;
-      if (place.isFlushed) return (place.isHeldBack = false);
+      if (request.isFlushed) return (place.isHeldBack = false);
       const earlier = before(request);
       const blockers = earlier.filter(blockerTestOf(request, place));
       const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
@@ -221,6 +215,7 @@ export function createLockOrder(transmit, sendPing) {
       place.isHeldBack = blockers.length > 0;
       if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
       blockers.filter(mayBeQueued).forEach(pingBehind);
+      if (request.isUrgent) blockers.forEach(hurry);
       return place.isHeldBack;
     },
 

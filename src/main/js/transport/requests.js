@@ -11,7 +11,7 @@
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
  * | PENDING, BACKOFF | it is due, but has to wait for an earlier request (lock-order.js) | PENDING, until its turn |
- * | PENDING | it is due, but too many others are on their way (send-window.js) | PENDING, until there is room |
+ * | PENDING | it is due, but too many others are on their way (pacing.js) | PENDING, until there is room |
  * | PENDING, SENT | it is due, but the node could not serve it (node-abilities.js) | settled, forgotten |
  * | SENT | a reply that came out of turn (lock-order.js) | PENDING with a new id, until its turn |
  * | SENT | any other reply | settled, forgotten |
@@ -24,8 +24,9 @@ import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDE
 import { keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
+import { createLastCalls } from "./last-calls.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
-import { createSendWindow } from "./send-window.js";
+import { createPacing, isUnderGrant } from "./pacing.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
@@ -50,10 +51,6 @@ const LAST_REPLY_MS = 1000;
 /** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
 
-/** Whether a request keeps the session or a lock, or frees a lock, and so never waits behind a batch. @param {Request} request */
-const skipsBatch = ({ op, fields, isPatient, isRenewal }) =>
-  isPatient || isRenewal || /^(ping|logout|renew|sub|unsub|cancel)/.test(op) || (op !== "acquireLock" && !!fields.fencingToken);
-
 /**
  * @typedef {object} Request
  * @property {number} id
@@ -73,6 +70,8 @@ const skipsBatch = ({ op, fields, isPatient, isRenewal }) =>
  * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
  * @property {import("../locks/claim.js").Claim[]} [earlierClaims] for a channel's removal: the claims that it ends
  * @property {boolean} [isRenewal] it asks for a lock that the session may own
+ * @property {boolean} [isUrgent] it must not wait behind a batch (pacing.js)
+ * @property {boolean} [isFlushed] it waits for nothing, because the client is about to go (last-calls.js)
  * @property {boolean} [wasForbidden]
  * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]
@@ -112,8 +111,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const backingOff = new Set();
   const transmit = (/** @type {Request} */ request) => void transmitWith(send, request);
   const sendPing = () => start("ping", {}, { isPatient: true }).promise;
-  const order = createLockOrder(transmit, sendPing);
-  const [acquireWindow, otherWindow] = [createSendWindow(transmit, sendPing), createSendWindow(transmit, sendPing)];
+  const order = createLockOrder(transmit, sendPing, hurry);
+  const pacing = createPacing(transmit, sendPing);
   let lastSerial = 0;
   let isWarned = false;
   let roundTripMs = 0;
@@ -125,15 +124,23 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       .filter((request) => request.op === op && overlap(request.fields, ref))
       .sort((a, b) => a.serial - b.serial);
 
-  /** Acquires have a rate limit of their own, and must not delay the work that is done under their grants. @param {Request} request */
-  const windowOf = ({ op }) => (op === "acquireLock" ? acquireWindow : otherWindow);
+  /** Makes a request urgent, because an urgent one has to wait for it. Only a grant makes work urgent. @param {Request} request */
+  function hurry(request) {
+    if (request.isUrgent || request.op === "acquireLock") return;
+    pacing.remove(request);
+    request.isUrgent = true;
+    order.resume(request);
+  }
+
+  /** Whether a request frees a lock that an unanswered acquire may have got. @param {Request} request */
+  const releasesSentAcquire = ({ op, fields }) => op === "releaseLock" && matching("acquireLock", fields).some(({ sends }) => sends);
 
   const forget = (/** @type {Request} */ request) => {
     pending.delete(request);
     byId.delete(request.id);
     for (const key of keysOf(request.fields)) if (byLock.get(key)?.delete(request) && !byLock.get(key)?.size) byLock.delete(key);
     backingOff.delete(request);
-    windowOf(request).remove(request);
+    pacing.remove(request);
     order.remove(request);
     clearTimeout(request.deadline);
     clearTimeout(request.backoff);
@@ -156,6 +163,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const startedAt = now();
     /** @type {Request} */
     const request = { id, serial, op, fields, text, waitMs, startedAt, sends: 0, postponements: 0, mustArrive, ...deferred(), ...more };
+    request.isUrgent = isUnderGrant(request) || releasesSentAcquire(request);
     pending.add(request);
     byId.set(id, request);
     for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Set()).add(request));
@@ -194,7 +202,11 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const { sentAt, sends } = request;
     request.backoff = undefined;
     backingOff.delete(request);
-    if (!pending.has(request) || order.holdsBack(request)) return false;
+    if (!pending.has(request)) return false;
+    if (order.holdsBack(request)) {
+      pacing.remove(request);
+      return false;
+    }
     if (order.isNeedless(request)) {
       request.endedWithoutEffect = true;
       forget(request);
@@ -206,7 +218,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       abandon(request, sends ? objection.reason : objection, true);
       return false;
     }
-    if (!sends && !skipsBatch(request) && !windowOf(request).admits(request)) {
+    if (!sends && !pacing.admits(request)) {
       order.delay(request);
       return false;
     }
@@ -266,8 +278,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     postpone(request, true);
     // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
     const waitsForTurn = errorCode === RATE_LIMITED && order.before(request).some(order.isPostponed);
-    if (waitsForTurn) return order.holdBack(request);
-    const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * backingOff.size : 0;
+    if (waitsForTurn) {
+      pacing.remove(request);
+      return order.holdBack(request);
+    }
+    const ahead = request.isUrgent ? [...backingOff].filter(({ isUrgent }) => isUrgent).length : backingOff.size;
+    const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * ahead : 0;
     // The last attempt of a throttled wait comes at its timeout, so that the caller learns why it has failed.
     const { waitMs, waitEndsAt = Infinity } = request;
     const delayMsMax = errorCode === RATE_LIMITED && waitMs ? waitEndsAt - now() : Infinity;
@@ -298,7 +314,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const error = reply.errorCode && new RtmError(reply);
     if (reply.errorCode === RATE_LIMITED) {
       warnOfThrottling(error);
-      for (const window of [acquireWindow, otherWindow]) window.onThrottled();
+      pacing.onThrottled(request);
     }
     if (repeats(request, reply.errorCode))
       return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
@@ -338,6 +354,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const waitsBefore = matching(op, fields).some((each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry);
     if (mayBeGranted && !waitsBefore) cancel(fields, request.id);
     request.isAbandoned = true;
+    if (sends) pacing.remove(request);
     const errorCode = mustArrive || sends ? OUTCOME_UNKNOWN[0] : UNAVAILABLE;
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
   };
@@ -378,13 +395,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     onReply,
     abandon,
     cancel,
-    /** Sends the requests that wait for their turn, because the client is about to go. */
-    flush() {
-      for (const request of order.flush()) {
-        clearTimeout(request.backoff);
-        transmit(request);
-      }
-    },
+    ...createLastCalls({ all, transmit, abandon }, order),
     /** The request has reached no session that the client will use. @param {Request} request */
     markUnsent(request) {
       Object.assign(request, { sends: 0, sentAt: undefined });

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Limits how many requests are on their way, so that the client hears of a rate limit before it has sent a whole batch, and heartbeats
- * never wait behind one. The others wait here, oldest first. A request keeps its place in the window while it is being retried.
+ * never wait behind one. The others wait here, oldest first. A request keeps its place in the window while it is being retried,
+ * but not while it waits for another request, or after its caller has given up.
  *
  * An acquire that waits in a lock's queue has no reply, and must not keep its place. A node handles frames in order, so the reply to a
  * ping shows that it has accepted the acquires before it.
@@ -26,6 +27,8 @@ export function createSendWindow(transmit, sendPing) {
   const oldest = backlog.values();
   let pausedUntil = 0;
   let isWaking = false;
+  /** Whether the service has throttled a request since the window was last empty. */
+  let isThrottled = false;
 
   const isQueued = (/** @type {Request} */ { fields, sends, backoff }) => fields.retry && sends > 0 && !backoff;
 
@@ -63,10 +66,16 @@ export function createSendWindow(transmit, sendPing) {
     remove(request) {
       backlog.delete(request);
       if (admitted.delete(request) && backlog.size) queueMicrotask(fill);
+      if (!admitted.size && !backlog.size) isThrottled = false;
     },
 
-    onThrottled() {
-      pausedUntil = now() + PAUSE_MS;
+    /** @param {Request} request */
+    onThrottled(request) {
+      if (admitted.has(request)) isThrottled = true;
+    },
+
+    pauseIfThrottled() {
+      if (isThrottled) pausedUntil = now() + PAUSE_MS;
     },
   };
 }

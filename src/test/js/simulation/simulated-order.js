@@ -2,7 +2,7 @@
 /**
  * A page makes bursts of calls for the same locks without awaiting them, while the service refuses many for the moment, and connections
  * break. After each burst, the locks and the page's grants must be what the calls leave if they run one after the other. Some bursts
- * also use the channel's storage, or end with a logout.
+ * also use the channel's storage, or end with a logout. The last one runs beside a batch.
  * @format
  */
 import { SimulatedPage } from "./simulated-tab.js";
@@ -15,6 +15,8 @@ const CALLS_MAX = 7;
 const REFUSALS_PER_BURST_MAX = 4;
 const SETTLE_MS = 40_000;
 const DEFAULT_TTL = 10;
+/** More calls than the client sends at once. */
+const BATCH_MIN = 260;
 const BROKEN = 1006;
 
 /** @typedef {{ ttl: number, isOwned: boolean } | undefined} LockState undefined if the lock does not exist */
@@ -60,10 +62,37 @@ export class OrderSimulation extends Simulation {
     await this.advance(SETTLE_MS);
     for (let burst = 0; burst < BURSTS; burst++) await this.#burst(`channel${burst}`);
     for (let burst = 0; burst < STORAGE_BURSTS; burst++) await this.#storageBurst(`storage${burst}`);
+    await this.#lastBurst("last");
+  }
+
+  /** An owner stores its work beside a batch, and logs out at once. The commit may be throttled. @param {string} channel */
+  async #lastBurst(channel) {
+    const { lock, storage } = this.rtm;
+    const named = { channel, lockName: "a" };
+    const fail = (text) => this.broken("callsTakeEffectInOrder", `${channel}: ${text}`);
+    const textOf = (value) => [{ key: "text", value }];
+    lock.acquireLock({ ...named, create: true }).catch(fail);
+    await this.advance(SETTLE_MS);
+    let refusals = this.pick([0, 1]);
+    this.server.troubleWith = ({ op }) => op === "commitLock" && refusals-- > 0 && -10021;
+    const call = this.pick([
+      (name) => lock.setLock({ channel: "batch", lockName: name }),
+      (name) => storage.setChannelMetadata({ channel: name, data: textOf(name) }),
+    ]);
+    for (let left = this.between(BATCH_MIN, 2 * BATCH_MIN); left > 0; left--) call(`row${left}`).catch(fail);
+    storage.setChannelMetadata({ ...this.pick([named, { channel }]), data: textOf("written") }).catch(fail);
+    lock.commitLock({ ...named, storage: textOf("committed") }).catch(fail);
+    this.rtm.logout().then(() => this.rtm.login());
+    await this.advance(SETTLE_MS);
+    storage
+      .getChannelMetadata({ channel })
+      .then(({ metadata }) => metadata.text?.value === "committed" || fail("the commit is lost"), fail);
+    await this.advance(SETTLE_MS);
+    if (this.failure) throw this.failure;
   }
 
   /**
-   * The service refuses nothing here, because a write is not retried and a logout does not wait. So each call must succeed.
+   * The service refuses nothing here, because a write is not retried and a logout waits only briefly. So each call must succeed.
    * @param {string} channel
    */
   async #storageBurst(channel) {
