@@ -1010,7 +1010,7 @@ export class LockLostError extends RtmError {
 
 /**
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out. It sends a
- * large batch a few hundred calls at a time, and the calls that keep or release a held lock go first.
+ * large batch a few hundred calls at a time, and calls under a held lock, such as guarded writes and releases, do not wait for it.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,
@@ -1135,7 +1135,7 @@ export interface LockApi {
 
   /**
    * Ends the waits of one user, or all waits, for any lock. They fail with -14007 and the cause `DROPPED`, with `droppedBy` and `reason` in
-   * `detail`. Handles and `keepLock` do not ask again by themselves.
+   * `detail`. So do the calls that wait behind them in their client. Handles and `keepLock` do not ask again by themselves.
    * @example await rtm.lock.dropWaiter({ channel: "class", lockName: "stage", all: true, reason: "no more questions" });
    */
   dropWaiter(waiter: Loose<LockRef & DropOptions>): Promise<LockReply & { dropped: number }>;
@@ -1608,7 +1608,7 @@ export interface OwnerState {
   note?: string;
   /** The owner's display name and avatar. */
   profile?: Profile;
-  /** The display names and avatars of the `users`, in the same order. Those beyond the first 20 follow a moment later. */
+  /** The display names and avatars of the first 20 `users`, in the same order. `queue` has those of all owners. */
   profiles?: (Profile | undefined)[];
   /** Whether this tab holds the lock; false as soon as its grant is lost. Use it for display only: a write needs the grant. */
   mine: boolean;
@@ -1857,8 +1857,9 @@ export default class RTM {
   login(options?: Loose<{ token?: string }>): Promise<LoginReply>;
 
   /**
-   * Ends the session, which immediately releases its locks and cancels its waits. Handles with unsaved edits save them first. The promise
-   * always resolves, within two seconds after those saves. Later calls are refused with -10002 until you call `login`, or a method that
+   * Ends the session, which immediately releases its locks and cancels its waits. Handles with unsaved edits save them first. Your
+   * other pending calls then get two seconds, in which throttled ones are retried, so await a batch that exceeds the rate limit. The
+   * promise always resolves, at most two seconds after that. Later calls are refused with -10002 until you call `login`, or a method that
    * logs in by itself, such as `keepLock`.
    *
    * If the network is silent, a Node.js process can end three seconds later. The exception is Node's built-in `WebSocket`, which cannot be
@@ -1898,7 +1899,8 @@ export default class RTM {
    * Removes a channel with its locks and storage. It needs the rights `remove` and `storage.write` for the whole channel, and takes its
    * turn among this client's calls for the channel. Grants and waits end with the cause `CHANNEL_REMOVED`. Handles, `keepLock`, `withLock`
    * and `locks()` stop instead of creating their lock again, and unsaved edits become drafts. A later request begins an empty channel, and
-   * so does a client that was offline for so long that its grant or wait had already expired.
+   * so does another client that had no grant or wait there at that moment: one that was offline until they expired, or a handle or
+   * `keepLock` in the second after its lock was revoked or removed. So do not revoke or remove the locks first.
    * @example const { removedLocks, removedKeys } = await rtm.removeChannel("class");
    */
   removeChannel(

@@ -278,6 +278,39 @@ test(
   }),
 );
 
+test(
+  "drop_endsAllWaitsOfTheClientForThatLock",
+  inMemory(async ({ advance, alice, bob, look }) => {
+    await bob.lock.acquireLock({ channel: DOC.channel, lockNames: [DOC.lockName, OTHER.lockName], create: true });
+    const calls = [DOC, DOC, DOC, OTHER, OTHER].map((lock) => causeIn(alice.lock.withLock(lock, () => {})));
+    const told = keep(alice, DOC);
+    await advance(100);
+    await bob.lock.dropWaiter({ ...DOC, userId: "alice" });
+    await advance(5000);
+    assert.deepEqual([told, (await look()).waiters], [["DROPPED"], 0]);
+    await bob.lock.releaseLock(OTHER);
+    assert.deepEqual(await Promise.all(calls), ["DROPPED", "DROPPED", "DROPPED", "done", "done"]);
+  }),
+);
+
+for (const moderated of [true, false]) {
+  test(
+    `revocation_${moderated ? "ofASeat_endsAllWaits" : "ofAPlainLock_endsNoWait"}OfTheClient`,
+    inMemory(async ({ advance, alice, bob, look }) => {
+      await bob.lock.setLock({ ...STAGE, moderated });
+      const calls = [1, 2, 3].map(() => causeIn(alice.lock.withLock(STAGE, () => sleep(1000))));
+      await advance(100);
+      if (moderated) await admit(bob, "alice");
+      await advance(100);
+      await bob.lock.revokeLock(STAGE);
+      await advance(5000);
+      assert.equal((await look()).waiters, 0);
+      const later = moderated ? "REVOKED" : "done";
+      assert.deepEqual(await Promise.all(calls), ["REVOKED", later, later]);
+    }),
+  );
+}
+
 for (const [options, cause] of [
   [{ ...SEAT, wait: false }, "NOT_ADMITTED"],
   [STAGE, "MODERATED"],
@@ -421,31 +454,45 @@ test(
 );
 
 test(
-  "manyViewers_allHaveNames",
+  "manyViewers_allHaveNamesInTheQueue_andOwnerReadsNothing",
   inMemory(async ({ service, advance, alice, bob, ops }) => {
     const [owner, queue] = [alice.lock.owner(DOC), bob.lock.queue(DOC)];
     for (const store of [owner, queue]) store.subscribe(() => {});
+    const names = () => queue.state.owners.map(({ profile }) => profile.name);
     const ends = [];
     for (const id of STUDENTS) ends.push((await service.login(id)).lock.keepLock(SEAT, () => {}));
     await advance(1000);
-    assert.deepEqual(
-      owner.state.profiles.map(({ name }) => name),
-      namesOf(STUDENTS.slice(0, 100)),
-    );
-    assert.deepEqual(
-      queue.state.owners.map(({ profile }) => profile.name),
-      namesOf(STUDENTS),
-    );
-    for (const end of ends.splice(30)) end();
+    assert.deepEqual(names(), namesOf(STUDENTS));
+    for (const end of [...ends.splice(30), ends[5]]) end();
     await advance(1000);
-    ops();
-    ends[25]();
-    await advance(1000);
-    const rest = namesOf(STUDENTS.slice(0, 30).filter((id) => id !== "s25"));
-    assert.deepEqual([owner.state.profiles.map(({ name }) => name), ops()], [rest, []]);
+    const rest = STUDENTS.slice(0, 30).filter((id) => id !== "s5");
+    assert.deepEqual([names(), owner.state.users, ops()], [namesOf(rest), rest, ["subscribe"]]);
     assert.deepEqual(
-      queue.state.owners.map(({ profile }) => profile.name),
-      rest,
+      owner.state.profiles.slice(0, 20).map(({ name }) => name),
+      namesOf(rest.slice(0, 20)),
     );
   }, WITH_NAMES),
 );
+
+for (const [store, renewals, status] of [
+  ["owner", 0, "ready"],
+  ["queue", 1, "error"],
+]) {
+  test(
+    `${store}_withoutTheRightGet_asksFor${renewals}NewTokens`,
+    inMemory(
+      async ({ service, advance }) => {
+        let tokens = 0;
+        const watcher = await service.login("guest", { getToken: () => `token ${++tokens}` });
+        const watched = watcher.lock[store](DOC);
+        watched.subscribe(() => {});
+        for (const id of STUDENTS.slice(0, 30)) {
+          keep(await service.login(id), SEAT);
+          await advance(2000);
+        }
+        assert.deepEqual([tokens, watched.state.status], [1 + renewals, status]);
+      },
+      { allow: { guest: [`${DOC.channel}=subscribe`] } },
+    ),
+  );
+}

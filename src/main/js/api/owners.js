@@ -7,11 +7,11 @@ import { readWatch } from "../base/arguments.js";
 import { createStore, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
-import { FREE, PROFILES_MAX } from "../channels/channel-view.js";
+import { FREE } from "../channels/channel-view.js";
 import { createWholeLists } from "../channels/whole-lists.js";
 /** @import { LockView } from "../channels/channel-view.js" */
-/** @import { Reader } from "../channels/whole-lists.js" */
-/** @import { LockApi, LockDetail, OwnerState, QueueState, QueueUser, RtmError } from "../rtm-locks.js" */
+/** @import { Watcher } from "../channels/subscriptions.js" */
+/** @import { LockApi, LockDetail, LockRef, OwnerState, QueueState, QueueUser, RtmError } from "../rtm-locks.js" */
 
 /** @typedef {Map<string, LockView>} Locks */
 
@@ -55,22 +55,6 @@ function withOwnCopies(read) {
     return [name, copy];
   };
   return () => Object.fromEntries(Object.entries(read()).map(copied));
-}
-
-/** @param {LockDetail | undefined} whole */
-const holdersByToken = (whole) => new Map(whole?.holders?.map((holder) => [holder.fencingToken, holder]));
-
-/** @type {Reader["needsWhole"]} */
-function lacksProfiles({ holders }, whole) {
-  const known = holdersByToken(whole);
-  return holders.slice(PROFILES_MAX).some(({ fencingToken }) => !known.has(fencingToken));
-}
-
-/** @param {LockView} view @param {LockDetail | undefined} whole */
-function profilesOf({ holders, profiles }, whole) {
-  if (!whole?.holders) return profiles;
-  const known = holdersByToken(whole);
-  return holders.map(({ profile, fencingToken }) => profile ?? known.get(fencingToken)?.profile);
 }
 
 /**
@@ -123,9 +107,10 @@ export function createOwners(session, userId) {
 
   /**
    * @template {object} State
-   * @param {ReturnType<typeof readWatch>} lock @param {Omit<Reader, "onChange">} needs @param {() => State} read
+   * @param {ReturnType<typeof readWatch>} lock @param {() => State} read
+   * @param {(lock: LockRef, watcher: Watcher) => () => void} watch @param {boolean} withQueue
    */
-  const storeOf = (lock, needs, read) => {
+  const storeOf = (lock, read, watch, withQueue) => {
     const store = createStore(withOwnCopies(read));
     return {
       get state() {
@@ -137,7 +122,7 @@ export function createOwners(session, userId) {
         const own = createStore(withOwnCopies(read));
         /** @type {(() => void)[]} */
         const ends = [own.subscribe(listener)];
-        if (!(lock instanceof Error)) ends.push(wholeLists.watch(lock, { ...needs, lockName: lock.lockName, onChange: own.notify }));
+        if (!(lock instanceof Error)) ends.push(watch(lock, { withQueue, lockName: lock.lockName, onChange: own.notify }));
         return () => ends.forEach((end) => end());
       },
     };
@@ -149,8 +134,8 @@ export function createOwners(session, userId) {
       const lock = readWatch(given, true);
       /** @returns {OwnerState} */
       const read = () => {
-        const { isReady, failure, stale, view, whole } = lookAtLock(lock);
-        const { holders, users, note, profile, ownerOnline, waiters } = view;
+        const { isReady, failure, stale, view } = lookAtLock(lock);
+        const { holders, users, note, profile, profiles, ownerOnline, waiters } = view;
         return {
           status: failure ? "error" : isReady ? "ready" : "loading",
           error: failure,
@@ -159,14 +144,14 @@ export function createOwners(session, userId) {
           users,
           note,
           profile,
-          profiles: profilesOf(view, whole),
+          profiles,
           mine: !(lock instanceof Error) && holders.some(({ isOwn }) => isOwn) && !ownTokens.isLost(lock),
           otherTab: holders.some((holder) => holder.userId === userId && !holder.isOwn),
           ownerOnline: !withQueue || ownerOnline,
           waiters: withQueue ? waiters : 0,
         };
       };
-      return storeOf(lock, { withQueue, needsWhole: lacksProfiles }, read);
+      return storeOf(lock, read, subscriptions.watch, withQueue);
     },
 
     queue(given) {
@@ -182,7 +167,7 @@ export function createOwners(session, userId) {
         const status = error ? "error" : lists ? "ready" : "loading";
         return { status, error, stale: stale || (!!readError && !error), owners: [], waiters: [], ...(!error && lists) };
       };
-      return storeOf(lock, { withQueue: true, needsWhole: () => true }, read);
+      return storeOf(lock, read, wholeLists.watch, true);
     },
 
     watchOwners(channel, show, onError) {

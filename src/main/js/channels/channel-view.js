@@ -32,7 +32,7 @@ import { startTimer } from "../base/clock.js";
  */
 const SETTLE_MS = 250;
 /** An event has the profiles of this many owners. */
-export const PROFILES_MAX = 20;
+const PROFILES_MAX = 20;
 
 /** @type {LockView} */
 export const FREE = { holders: [], users: [], queue: [], ownerOnline: true, waiters: 0 };

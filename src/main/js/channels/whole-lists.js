@@ -5,19 +5,18 @@
  * @format
  */
 import { startTimer } from "../base/clock.js";
+import { LACKS_RIGHT } from "../base/errors.js";
 import { channelRefOf, keyOf } from "../base/lock-ref.js";
 import { backoffMs } from "../transport/requests.js";
 /** @import { LockDetail, LockRef, RtmError } from "../rtm-locks.js" */
-/** @import { LockView } from "./channel-view.js" */
 /** @import { Watcher } from "./subscriptions.js" */
 
 /**
- * @typedef {Watcher & { needsWhole: (view: LockView, whole?: LockDetail) => boolean }} Reader
- *
  * @typedef {object} List
- * @property {Set<Reader>} readers
+ * @property {Set<Watcher>} readers
  * @property {LockDetail} [whole] the latest reply
  * @property {RtmError} [error] why the latest read has failed
+ * @property {boolean} [lacksRight] a read was forbidden, so further ones ask for no new login token
  * @property {number} [version] of the view when the latest read began
  * @property {boolean} [isBusy] a read, or the pause after it, is under way
  */
@@ -38,8 +37,7 @@ export function createWholeLists({ subscriptions, start }) {
     if (list.isBusy) return;
     if (!list.readers.size) lists.delete(keyOf(lock));
     if (!view?.version) return;
-    const isNeeded = [...list.readers].some(({ needsWhole }) => needsWhole(view, list.whole));
-    if (!isNeeded || isStale || list.version === view.version) return;
+    if (!list.readers.size || isStale || list.version === view.version) return;
     list.version = view.version;
     read(lock, list);
   }
@@ -49,10 +47,13 @@ export function createWholeLists({ subscriptions, start }) {
     list.isBusy = true;
     try {
       const fields = { ...channelRefOf(lock), only: lock.lockName, whole: true };
-      [list.whole] = (await start("getLock", fields).promise).locks;
+      const { promise } = start("getLock", fields, { mayLackRight: list.lacksRight });
+      [list.whole] = (await promise).locks;
+      list.lacksRight = false;
       list.error = undefined;
     } catch (error) {
       list.error = /** @type {RtmError} */ (error);
+      list.lacksRight ||= LACKS_RIGHT.includes(list.error.errorCode);
       if (list.error.retryable) list.version = undefined;
     }
     review(lock, list);
@@ -68,7 +69,7 @@ export function createWholeLists({ subscriptions, start }) {
     /** @param {LockRef} lock @returns {Pick<List, "whole" | "error">} */
     of: (lock) => lists.get(keyOf(lock)) ?? {},
 
-    /** Watches a lock, and tells the reader of each read too. @param {LockRef} lock @param {Reader} reader */
+    /** Watches a lock, and tells the reader of each read too. @param {LockRef} lock @param {Watcher} reader */
     watch(lock, reader) {
       /** @type {List} */
       const list = lists.get(keyOf(lock)) ?? { readers: new Set() };

@@ -23,6 +23,7 @@
  * | any     | the latest grant of `keepLock` or a handle reaches its deadline | DONE              |
  * | any     | their lock is removed, and they would lift its `maxHolders`     | DONE              |
  * | any     | their moderated lock is revoked or removed, or they are dropped | DONE              |
+ * | waiting | another claim is dropped, or its moderated lock is revoked      | DONE              |
  * | any     | the channel of any claim but an `acquireLock` is removed        | DONE              |
  * | any     | withdrawn; its wait is cancelled                                | DONE              |
  *
@@ -264,6 +265,21 @@ export function createLockMachine(claimsBeforeRemoval) {
     onChannelRemoved(claimsBeforeRemoval?.(ref) ?? table.queries.claimsIn(ref));
   }
 
+  /**
+   * A host who drops a waiter or revokes a seat means the user. The claims that wait inside this
+   * client end too, because they would put the user back in the queue.
+   * @param {Lock} lock
+   * @param {RtmError} error how the claim that the service knows has ended
+   */
+  function spreadDismissal(lock, error) {
+    const cause = causeOf(error);
+    if (cause !== "DROPPED" && cause !== "REVOKED") return;
+    for (const claim of lock.claims.filter((each) => isQueued(each) || isPaused(each))) {
+      const keepsGrant = cause === "DROPPED" && claim.isBorrowing;
+      if (!keepsGrant) stop(claim, error);
+    }
+  }
+
   /** @param {Claim} claim */
   function yieldToOtherClients(claim) {
     claim.locks[0].isLeftToApp = false;
@@ -483,7 +499,10 @@ export function createLockMachine(claimsBeforeRemoval) {
       const { wait, sent, originalTakeOver } = claim.state;
       if (!isList(claim)) noteSettings(claim.request.refs[0], error.detail ?? {});
       if (forbidsRetry(error.detail)) {
+        const { lockName } = /** @type {Partial<LockRef>} */ (error);
+        const named = claim.locks.filter(({ ref }) => !lockName || ref.lockName === lockName);
         fail(claim, error);
+        for (const lock of named) spreadDismissal(lock, error);
         return spreadRemoval(claim, causeOf(error));
       }
       if (error.errorCode === NO_SUCH_LOCK) claim.mayMissNews = false;
@@ -519,11 +538,13 @@ export function createLockMachine(claimsBeforeRemoval) {
       if (!forbidsRetry(event)) return;
       const lock = table.open(event);
       const isLatest = lock.token === event.fencingToken;
+      const error = new LockLostError(endingOf(event));
       for (const claim of lock.claims) {
         const hadGrant = (isActive(claim) && isLatest) || claim.lastToken === event.fencingToken;
         if (!hadGrant || isDone(claim)) continue;
         if (isHolding(claim)) claim.mustStop = true;
-        else if (claim.policy.isManaged) stop(claim, new LockLostError(endingOf(event)));
+        else if (claim.policy.isManaged) stop(claim, error);
+        spreadDismissal(lock, error);
         spreadRemoval(claim, event.cause);
       }
     },

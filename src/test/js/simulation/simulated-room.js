@@ -26,10 +26,10 @@ const FAULTS = ["nothing", "reload", "failOver"];
 const ignore = () => {};
 const idsOf = (users) => users.map(({ userId }) => userId);
 
-/** One tab. It raises its hand with a `manual` handle, or with `keepLock` if it never reloads. */
+/** One tab. It raises its hand with a `manual` handle, or with one or more `keepLock` calls if it never reloads. */
 class Student {
   #storage = new TabStorage();
-  #endKeeping = ignore;
+  #keepers = [];
   #grant = null;
 
   constructor(world, userId) {
@@ -50,14 +50,15 @@ class Student {
 
   raise() {
     this.isLowered = false;
+    const keep = () => this.rtm.lock.keepLock(SEAT, (grant) => (this.#grant = grant));
     if (this.handle) this.handle.acquire();
-    else this.#endKeeping = this.rtm.lock.keepLock(SEAT, (grant) => (this.#grant = grant));
+    else this.#keepers = Array.from({ length: this.world.pick([1, 2, 3]) }, keep);
   }
 
   lower() {
     this.isLowered = true;
     if (this.handle) this.handle.release();
-    else this.#endKeeping();
+    else for (const end of this.#keepers) end();
   }
 
   get isOnStage() {
