@@ -598,18 +598,20 @@ components:
       name: match
       in: query
       description: >-
-        A pattern in which `*` stands for any text, and a backslash escapes the next character. For channels, it matches the name. For
-        locks, it is `CHANNEL/LOCK`, or `CHANNEL` for all locks of a channel.
+        A pattern in which `*` stands for any text. For channels, it matches the name. For locks, it is `CHANNEL/LOCK`, or `CHANNEL` for all
+        locks of a channel. Inside a name, write a star as `\*`, a slash as `\/` and a backslash as `\\`. Any other backslash is refused.
       schema: { type: string, minLength: 1, maxLength: 1024, default: "*" }
     unusedForSeconds:
       name: unusedForSeconds
       in: query
-      description: Lists only entries that have a `lastUsed`, and only if it is at least this long ago.
+      description: >-
+        Lists only entries that have a `lastUsed`, and only if it is at least this long ago. For a channel, it must be up to ten minutes
+        older, because it can miss that much of reads and subscribers.
       schema: { type: integer, minimum: 1 }
     createdBy:
       name: createdBy
       in: query
-      description: Lists only the permanent locks that this user has created.
+      description: Lists only the permanent locks that this user has created, or made permanent with `setLock`.
       schema: { type: string }
     after:
       name: after

@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
         })
 final class ChannelsCommand extends ConsoleCommand implements Runnable {
     private static final String LAST_USE_HELP =
-            "Owners, waiters, subscribers, reads and writes count as use. The recorded"
-                    + " time can miss the last ten minutes of reads and subscribers.";
+            "Owners, waiters, subscribers, reads and writes count as use, and so do a restore and the upgrade from 1.4.0"
+                    + " or earlier. The recorded time can miss up to ten minutes of reads and subscribers, so --unused-for"
+                    + " adds that much to its time.";
 
     @Override
     public void run() {
@@ -39,7 +40,8 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
         @Option(
                 names = "--match",
                 paramLabel = "PATTERN",
-                description = "Only channels with this name, in which * stands for any text.")
+                description =
+                        "Only channels with this name, in which * stands for any text." + PruneOptions.ESCAPES_HELP)
         private @Nullable String pattern;
 
         @Option(
@@ -134,8 +136,12 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
                 out().println("Removed " + channel + " with " + counted(reply.getInteger("removedLocks"), "locks")
                         + " and " + counted(reply.getInteger("removedKeys"), "keys") + '.');
             } else {
-                String advice = channel.contains("*") ? " For a pattern, use channels prune." : "";
-                out().println(channel + " has no locks and no storage, so nothing changed." + advice);
+                String patternAdvice = channel.contains("*") ? " For a pattern, use channels prune." : "";
+                String typeAdvice = targets.stream
+                        ? " For a MESSAGE channel, omit --stream."
+                        : " For a STREAM channel, add --stream.";
+                out().println(channel + " has no locks and no storage, so nothing changed." + patternAdvice
+                        + typeAdvice);
             }
         }
     }
@@ -152,7 +158,10 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
     void prune(
             @Mixin AdminApiOptions admin,
             @Mixin PruneOptions options,
-            @Parameters(paramLabel = "PATTERN", description = "The name of a channel, in which * stands for any text.")
+            @Parameters(
+                            paramLabel = "PATTERN",
+                            description = "The name of a channel, in which * stands for any text."
+                                    + PruneOptions.ESCAPES_HELP)
                     String pattern)
             throws FailedException, InterruptedException {
         options.prune(admin, "channels", JsonObject.of("match", pattern), LockReport::displayedName);

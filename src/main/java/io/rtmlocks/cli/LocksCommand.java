@@ -32,7 +32,8 @@ import picocli.CommandLine.TypeConversionException;
             AdminApiOptions.MISSING_SHARD_HELP
         })
 final class LocksCommand extends ConsoleCommand implements Runnable {
-    private static final String CREATOR_HELP = "Only the permanent locks that this user has created.";
+    private static final String CREATOR_HELP =
+            "Only the permanent locks that this user has created, or made permanent with setLock.";
 
     @Override
     public void run() {
@@ -73,7 +74,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         @Option(
                 names = "--match",
                 paramLabel = "PATTERN",
-                description = "Only locks with this CHANNEL/LOCK, in which * stands for any text.")
+                description = "Only locks with this CHANNEL/LOCK, in which * stands for any text."
+                        + PruneOptions.ESCAPES_HELP)
         private @Nullable String pattern;
 
         @Option(names = "--created-by", paramLabel = "USER", description = CREATOR_HELP)
@@ -289,7 +291,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             name = "prune",
             description = {
                 "Removes the unused locks that match a pattern, in channels of both types. A lock is used when it is set,"
-                        + " owned or waited for.",
+                        + " owned or waited for, and at a restore or the upgrade from 1.4.0 or earlier.",
+                "A lock's settings, such as maxHolders and moderated, are removed with it, even if its channel has subscribers.",
                 PruneOptions.HELP
             },
             footer = {"", "Example: rtm-locks locks prune --unused-for 30d --dry-run 'documents/*'"})
@@ -300,7 +303,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             @Parameters(
                             paramLabel = "PATTERN",
                             description =
-                                    "CHANNEL/LOCK, in which * stands for any text. CHANNEL alone means all its locks.")
+                                    "CHANNEL/LOCK, in which * stands for any text. CHANNEL alone means all its locks."
+                                            + PruneOptions.ESCAPES_HELP)
                     String pattern)
             throws FailedException, InterruptedException {
         JsonObject filter = JsonObject.of("match", pattern);

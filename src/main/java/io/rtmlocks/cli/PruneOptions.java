@@ -25,6 +25,8 @@ final class PruneOptions extends ConsoleCommand {
             "Looks at all shards first, and removes nothing if one does not answer. Whatever is used in"
                     + " the meantime stays. If the command stops halfway, run it again.";
 
+    static final String ESCAPES_HELP = " Inside a name, write a star as \\*, a slash as \\/ and a backslash as \\\\.";
+
     private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     @Option(
@@ -41,11 +43,14 @@ final class PruneOptions extends ConsoleCommand {
     @Option(names = "--yes", description = "Confirm the removal, which cannot be undone.")
     private boolean isConfirmed;
 
-    /** Parses a duration of whole seconds. */
+    /** Parses a duration of whole seconds. It needs a unit, because an operator who writes 30 may well mean days. */
     static final class SecondsConverter implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {
             Duration time = new TimeConverter().convert(text);
+            if (text.strip().matches(".*[0-9]")) {
+                throw new TypeConversionException("'" + text + "' needs a unit, as in 90s, 30m, 12h or 30d");
+            }
             if (time.toMillisPart() != 0) {
                 throw new TypeConversionException("'" + text + "' is not a whole number of seconds");
             }

@@ -155,7 +155,7 @@ final class Acquisition {
         if (!request.newLock().create() && !request.newLock().keepsTemporary()) {
             for (Lock lock : locks) {
                 if (!(context.knows(FormatVersion.TEMPORARY_RENEWAL) && isHeldByCaller(lock))) {
-                    lock.makePermanent(context);
+                    lock.makePermanent(lock.creator, context);
                 }
             }
         }

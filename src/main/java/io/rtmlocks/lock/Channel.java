@@ -108,20 +108,19 @@ final class Channel {
     void add(Lock lock) {
         locks.put(lock.name(), lock);
         totals.locks++;
-        totals.ledger.add(lock.creator, StateBytes.of(lock));
-        countPermanent(lock, 1);
+        count(lock, 1);
     }
 
     void remove(Lock lock) {
         locks.remove(lock.name());
         totals.locks--;
-        totals.ledger.add(lock.creator, -StateBytes.of(lock));
-        countPermanent(lock, -1);
+        count(lock, -1);
         removedToken = Math.max(removedToken, lock.lastToken);
     }
 
-    /** @param sign 1 for a lock that has been added or made permanent, -1 for one that has been removed */
-    void countPermanent(Lock lock, int sign) {
+    /** @param sign 1 to charge the lock to its creator, -1 to undo that */
+    void count(Lock lock, int sign) {
+        totals.ledger.add(lock.creator, sign * StateBytes.of(lock));
         if (!lock.isTemporary()) {
             permanentLockCount += sign;
             totals.ledger.markPermanent(lock.creator, sign * StateBytes.of(lock));

@@ -5,6 +5,7 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.ExpirySettings;
 import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.Request;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * a subscriber             | the leader appends {@link Command.ChannelsUsed} once in each period of the precision
  * </pre>
  *
- * <p>The recorded use can therefore be too early by up to twice the <em>precision</em>, and expiry waits that much longer. It counts in
- * {@linkplain TableClock table time}, which stands still while the shard has no leader. The time starts no earlier than the rule, and no
- * earlier than the records: at the upgrade to a format that has them, or at a restore.
+ * <p>The recorded use can therefore be too early by up to twice the <em>precision</em>, and both expiry and an operator's clean-up wait
+ * that much longer. Expiry counts in {@linkplain TableClock table time}, which stands still while the shard has no leader. The time starts
+ * no earlier than the rule, and no earlier than the records: at the upgrade to a format that has them, or at a restore.
  */
 public final class ChannelUses {
 
@@ -111,6 +112,14 @@ public final class ChannelUses {
         return lock.isInUse() ? 0 : lastUseOf(lock);
     }
 
+    /** Like {@link #unusedSince(Channel)}, but late enough to cover the reads and subscribers that may not have been recorded. */
+    long certainlyUnusedSince(Channel channel) {
+        long utcMillis = unusedSince(channel);
+        return utcMillis == 0
+                ? 0
+                : utcMillis + 2 * precisionMillisSince(lastUseOf(channel).monotonicMillis());
+    }
+
     boolean wasUsedAfter(long utcMillis, Channel channel) {
         return channel.isInUse() || lastUseOf(channel).utcMillis() > utcMillis;
     }
@@ -124,9 +133,16 @@ public final class ChannelUses {
     }
 
     long precisionMillis() {
+        return precisionMillisSince(Long.MAX_VALUE);
+    }
+
+    /** The precision that has held ever since this time. A rule that was added later says nothing about the uses before it. */
+    private long precisionMillisSince(long leaderMillis) {
         long millis = PRECISION_MILLIS_MAX;
-        for (ExpirySettings.Rule rule : rules.keySet()) {
-            millis = Math.min(millis, precisionOf(rule));
+        for (Map.Entry<ExpirySettings.Rule, Long> each : rules.entrySet()) {
+            if (clock.toLeader(each.getValue()) <= leaderMillis) {
+                millis = Math.min(millis, precisionOf(each.getKey()));
+            }
         }
         return millis;
     }
@@ -153,6 +169,20 @@ public final class ChannelUses {
             }
         }
         return isMatched && !channel.isInUse();
+    }
+
+    /** A removal that is guarded by the last use is a clean-up, and must not make the rest of its channel look used. */
+    static void markUsedBy(Command command, ApplyContext context) {
+        ChannelKey key = command.channelOfClient();
+        boolean isCleanUp = command instanceof Command.ClientRequest client && isCleanUp(client.request());
+        if (key != null && !isCleanUp) {
+            markUsed(key, context);
+        }
+    }
+
+    private static boolean isCleanUp(Request request) {
+        return (request instanceof Request.RemoveLock lock && lock.unusedSinceUtcMillis() != 0)
+                || (request instanceof Request.RemoveChannel channel && channel.unusedSinceUtcMillis() != 0);
     }
 
     static void markUsed(ChannelKey key, ApplyContext context) {

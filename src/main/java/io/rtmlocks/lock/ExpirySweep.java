@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,13 +31,20 @@ public final class ExpirySweep {
         this.recordedMillis = nowMillis;
     }
 
-    /** Whether a read must go through the log, to record that its channel is used. */
-    public boolean mustRecord(Command read, long nowMillis) {
+    /**
+     * Whether a read must go through the log, to record that its channel is used. Both clocks count: expiry goes by table time, which
+     * stands still in an outage, and an operator's clean-up by the wall clock.
+     */
+    public boolean mustRecord(Command read, Moment now) {
         ChannelKey key = read.channelOfClient();
         Channel channel =
                 key == null || table.version() < FormatVersion.LAST_USE ? null : table.channels.getNonEmpty(key);
-        return channel != null
-                && nowMillis - table.uses.lastUseOf(channel).monotonicMillis() >= table.uses.precisionMillis();
+        if (channel == null) {
+            return false;
+        }
+        Moment used = table.uses.lastUseOf(channel);
+        long ageMillis = Math.max(now.monotonicMillis() - used.monotonicMillis(), now.utcMillis() - used.utcMillis());
+        return ageMillis >= table.uses.precisionMillis();
     }
 
     /**

@@ -77,7 +77,7 @@ final class Lock implements Deadline.Subject {
 
     LockLimits limits = LockLimits.NONE;
 
-    /** The user to whom the {@link StateLedger} charges the lock's memory. */
+    /** The user who created the lock or made it permanent, to whom the {@link StateLedger} charges its memory. */
     String creator = StateLedger.NOBODY;
 
     /**
@@ -191,12 +191,14 @@ final class Lock implements Deadline.Subject {
         return isTemporary && !isInUse();
     }
 
-    /** Makes a temporary lock permanent. */
-    void makePermanent(ApplyContext context) {
+    /** Makes a temporary lock permanent, with this user as its creator. */
+    void makePermanent(String userId, ApplyContext context) {
         if (isTemporary) {
-            isTemporary = false;
             cancelRemoval(context);
-            channel.countPermanent(this, 1);
+            channel.count(this, -1);
+            isTemporary = false;
+            creator = userId;
+            channel.count(this, 1);
             channel.recount();
         }
     }

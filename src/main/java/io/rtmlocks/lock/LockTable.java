@@ -138,9 +138,8 @@ public final class LockTable {
         command.accept(isRefused ? new SkipHandler(this, context) : new CommandHandler(this, context));
         ledger.unused.removeExcess(limits, context);
         context.finish();
-        ChannelKey used = isRefused ? null : command.channelOfClient();
-        if (used != null) {
-            ChannelUses.markUsed(used, context);
+        if (!isRefused) {
+            ChannelUses.markUsedBy(command, context);
         }
         lastMonotonicMillis = moment.monotonicMillis();
         return context.effects;

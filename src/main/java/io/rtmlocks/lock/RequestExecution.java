@@ -10,6 +10,7 @@ import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -96,7 +97,7 @@ final class RequestExecution {
         }
         lock.markUsed(context);
         if (!request.isTemporary()) {
-            lock.makePermanent(context);
+            lock.makePermanent(context.knows(FormatVersion.CREATOR_BY_SET) ? session.userId : lock.creator, context);
         }
         if (request.updateExisting()) {
             lock.set(session, request, context);

@@ -9,7 +9,7 @@ import io.rtmlocks.lock.model.LockPattern;
  * neither is anything whose last use is unknown.
  *
  * @param names for channels, only the channel's part counts
- * @param unusedSinceUtcMillis only what has not been used after this time; 0 for all
+ * @param unusedSinceUtcMillis only what has certainly not been used after this time; 0 for all
  * @param bytesMin only channels of at least this size
  * @param creator only the permanent locks that this user has created; empty for all locks
  */
@@ -19,7 +19,7 @@ public record Selection(LockPattern names, long unusedSinceUtcMillis, long bytes
 
     boolean matches(Channel channel, ChannelUses uses) {
         return names.channel().matches(channel.key.name())
-                && (unusedSinceUtcMillis == 0 || isOld(uses.unusedSince(channel)))
+                && (unusedSinceUtcMillis == 0 || isOld(uses.certainlyUnusedSince(channel)))
                 && (bytesMin == 0 || StateBytes.of(channel) >= bytesMin);
     }
 

@@ -262,7 +262,7 @@ final class ShardLeader {
     private void append(CommandBatch batch, Command command) {
         String gateway = batch.gateway();
         quota.beforeAppend(command);
-        boolean needsEntry = !command.isReadOnly() || expiry.mustRecord(command, clock.millis());
+        boolean needsEntry = !command.isReadOnly() || expiry.mustRecord(command, clock.now());
         ShardLog.AppendResult result = needsEntry ? log.append(gateway, command) : log.read(gateway, command);
         if (result != ShardLog.AppendResult.ACCEPTED) {
             quota.onDone(command);

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +24,11 @@ import org.junit.jupiter.api.Test;
 class CleanUpCommandsTest {
     private static final long IDLE_MILLIS = 1_100;
 
-    private final RunningNode node = RunningNode.withoutRateLimits("cluster.shards", "2");
+    /** The node's rule of expiry makes it record uses to the second, so it adds only two seconds to the time of a channel. */
+    private static final long CHANNEL_IDLE_MILLIS = IDLE_MILLIS + 2_000;
+
+    private final RunningNode node =
+            RunningNode.withoutRateLimits("cluster.shards", "2", "expiry.channels", "never=10s");
     private final AdminClient operator = new AdminClient(node.node().managementPort());
     private final TestClient alice = node.login("alice");
     private String out = "";
@@ -45,7 +50,10 @@ class CleanUpCommandsTest {
         assertThat(run("channels remove c room-*")).isZero();
 
         assertThat(out)
-                .contains("Removed c with 1 lock and 1 key.", "nothing changed. For a pattern, use channels prune");
+                .contains(
+                        "Removed c with 1 lock and 1 key.",
+                        "nothing changed. For a pattern, use channels prune",
+                        "add --stream");
         assertThat(alice.sessionEvent("LOCK_LOST").getString("cause")).isEqualTo("CHANNEL_REMOVED");
         assertThat(bob.reply(wait).getJsonObject("detail").getString("cause")).isEqualTo("CHANNEL_REMOVED");
         assertThat(actions())
@@ -63,7 +71,7 @@ class CleanUpCommandsTest {
         write("large", "x".repeat(8_000));
         node.login("bob").callSuccessfully("setLock", "channel", "a/b", "lockName", "stage", "moderated", true);
         alice.callLock("acquireLock", "temporary", "create", true);
-        RealTime.sleepMillis(IDLE_MILLIS);
+        awaitUnused("a/b", "large", "old");
 
         assertThat(listed("channels list --unused-for 1s")).containsExactly("a/b", "large", "old");
         assertThat(listed("channels list --unused-for 1h")).isEmpty();
@@ -86,27 +94,55 @@ class CleanUpCommandsTest {
         write("room-storage", "v");
         alice.callSuccessfully("acquireLock", "channel", "room-held", "lockName", "l");
         alice.callSuccessfully("subscribe", "channel", "room-watched");
-        RealTime.sleepMillis(IDLE_MILLIS);
+        awaitUnused("room-idle", "room-storage", "hall");
 
         assertThat(run("channels prune --unused-for 1h --yes *")).isZero();
         assertThat(err).contains("No matching channels.");
         assertThat(run("channels prune --unused-for 1s room-*")).isOne();
-        assertThat(err).contains("would remove 3 channels", "--yes");
+        assertThat(err).contains("would remove 2 channels", "--yes");
         assertThat(run("channels prune --unused-for 1s --dry-run --yes room-*")).isZero();
-        assertThat(out.lines()).hasSize(3).anyMatch(line -> line.endsWith("Z  room-idle"));
+        assertThat(out.lines()).hasSize(2).anyMatch(line -> line.endsWith("Z  room-idle"));
         assertThat(actions()).isEmpty();
 
         assertThat(run("channels prune --unused-for 1s --yes room-*")).isZero();
 
-        assertThat(out).startsWith("Removed 2 channels. Skipped 1 that had subscribers");
+        assertThat(out.strip()).isEqualTo("Removed 2 channels.");
         assertThat(listed("channels list")).containsExactly("hall", "room-held", "room-watched");
         assertThat(actions()).allMatch(each -> each.getString("target").equals("room-*"));
         assertThat(actions().stream()
                         .mapToInt(each -> each.getInteger("removed"))
                         .sum())
                 .isEqualTo(2);
-        assertThat(actions().stream().mapToInt(each -> each.getInteger("kept")).sum())
-                .isOne();
+    }
+
+    @Test
+    void ambiguousTimeOrPattern_isRefused() throws InterruptedException {
+        set("CORP\\alice", "l");
+        set("CORPalice", "l");
+        awaitUnused("CORP\\alice", "CORPalice");
+
+        for (String list : List.of("channels", "locks")) {
+            assertThat(run(list + " prune --unused-for 1 --yes *")).isEqualTo(2);
+            assertThat(err).contains("'1' needs a unit");
+            assertThat(run(list + " prune --unused-for 1s --yes CORP\\alice")).isOne();
+            assertThat(err).contains("single backslash");
+        }
+        assertThat(listed("channels list")).hasSize(2);
+
+        assertThat(run("channels prune --unused-for 1s --yes CORP\\\\alice")).isZero();
+        assertThat(listed("channels list")).containsExactly("CORPalice");
+    }
+
+    @Test
+    void channelThatIsSubscribedToAfterTheSearch_stays() throws InterruptedException {
+        set("c", "l");
+        awaitUnused("c");
+        beforeFirstRemoval(() -> alice.callSuccessfully("subscribe", "channel", "c"));
+
+        assertThat(run("channels prune --unused-for 1s --yes c")).isZero();
+
+        assertThat(out).startsWith("Removed 0 channels. Skipped 1 that had subscribers");
+        assertThat(listed("channels list")).containsExactly("c");
     }
 
     @Test
@@ -115,17 +151,9 @@ class CleanUpCommandsTest {
         set("c", "idle");
         node.login("bob").callLock("setLock", "of-bob");
         RealTime.sleepMillis(IDLE_MILLIS);
-        AtomicBoolean isUsed = new AtomicBoolean();
-        node.vertx().eventBus().addOutboundInterceptor(delivery -> {
-            if (isRemoval(delivery.body()) && !isUsed.getAndSet(true)) {
-                CompletableFuture<?> unused = CompletableFuture.runAsync(() -> {
-                            alice.callLock("acquireLock", "used");
-                            alice.callLock("releaseLock", "used");
-                        })
-                        .thenRun(delivery::next);
-            } else {
-                delivery.next();
-            }
+        beforeFirstRemoval(() -> {
+            alice.callLock("acquireLock", "used");
+            alice.callLock("releaseLock", "used");
         });
 
         assertThat(run("locks prune --unused-for 1s --created-by alice --yes c"))
@@ -158,6 +186,29 @@ class CleanUpCommandsTest {
         assertThat(run("locks prune --unused-for 1s --yes c/l*")).isZero();
         assertThat(out.strip()).isEqualTo("Removed " + (count - removed) + " locks.");
         assertThat(listed("locks list")).containsExactly("c/other");
+    }
+
+    /** A shard adopts the rule of expiry shortly after its start. A use before that has the full margin, so it is repeated. */
+    private void awaitUnused(String... channels) throws InterruptedException {
+        for (int attempt = 0; attempt < 5; attempt++) {
+            Stream.of(channels).forEach(channel -> alice.callSuccessfully("getLock", "channel", channel));
+            RealTime.sleepMillis(CHANNEL_IDLE_MILLIS);
+            if (listed("channels list --unused-for 1s").size() >= channels.length) {
+                return;
+            }
+        }
+        throw new AssertionError("too few channels are unused: " + out);
+    }
+
+    private void beforeFirstRemoval(Runnable use) {
+        AtomicBoolean isUsed = new AtomicBoolean();
+        node.vertx().eventBus().addOutboundInterceptor(delivery -> {
+            if (isRemoval(delivery.body()) && !isUsed.getAndSet(true)) {
+                CompletableFuture<?> unused = CompletableFuture.runAsync(use).thenRun(delivery::next);
+            } else {
+                delivery.next();
+            }
+        });
     }
 
     private void onRemoval(Consumer<JsonObject> change) {

@@ -8,6 +8,8 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.ExpirySettings;
+import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
@@ -25,13 +27,14 @@ class OperatorViewTest {
     private final OperatorView view = new OperatorView(table);
     private long lastRequestId;
     private long utcMillis;
+    private long monotonicMillis;
 
     private static ChannelKey channel(int number) {
         return new ChannelKey(ChannelType.MESSAGE, String.format(Locale.ROOT, "c%04d", number));
     }
 
     private void apply(Command command) {
-        table.apply(table.lastIndex() + 1, new Moment(utcMillis, 0), command);
+        table.apply(table.lastIndex() + 1, new Moment(utcMillis, monotonicMillis), command);
     }
 
     private void request(Request request) {
@@ -40,7 +43,7 @@ class OperatorViewTest {
 
     private Reply replyTo(Request request) {
         Command command = new Command.ClientRequest(new Caller("s", 1, ++lastRequestId), request);
-        return table.apply(table.lastIndex() + 1, new Moment(utcMillis, 0), command).stream()
+        return table.apply(table.lastIndex() + 1, new Moment(utcMillis, monotonicMillis), command).stream()
                 .filter(Effect.Replied.class::isInstance)
                 .map(effect -> ((Effect.Replied) effect).stampedReply().reply())
                 .findFirst()
@@ -91,6 +94,87 @@ class OperatorViewTest {
                 .isNotNull();
         assertThat(replyTo(new Request.RemoveLock(channel(1), "idle", false, 0, 1_000)))
                 .isInstanceOf(Reply.Removed.class);
+    }
+
+    private List<String> channelsUnusedSince(long time) {
+        return view.walk().channels(unusedSince(time), null).entries().stream()
+                .map(entry -> entry.position().channel().name())
+                .toList();
+    }
+
+    private void beginAt(long time) {
+        utcMillis = time;
+        apply(new Command.VersionRaised(FormatVersion.CURRENT));
+        apply(new Command.SessionOnline("s", 1, "u", "g"));
+    }
+
+    @Test
+    void readAfterAnOutage_isRecorded_althoughTableTimeStoodStill() {
+        beginAt(1_000);
+        set(channel(1), "l", false);
+        Command read = new Command.ClientRequest(new Caller("s", 1, 9), new Request.GetMetadata(channel(1)));
+        ExpirySweep sweep = new ExpirySweep(table, 0);
+
+        assertThat(sweep.mustRecord(read, new Moment(300_999, 299_999))).isFalse();
+        assertThat(sweep.mustRecord(read, new Moment(301_000, 0))).isTrue();
+        assertThat(sweep.mustRecord(read, new Moment(1_000, 300_000))).isTrue();
+    }
+
+    @Test
+    void channel_isNotUnused_whileItMayHaveHadUnrecordedReads() {
+        beginAt(1_000);
+        set(channel(1), "l", false);
+
+        assertThat(channelsUnusedSince(600_999)).isEmpty();
+        assertThat(channelsUnusedSince(601_000)).containsExactly("c0001");
+    }
+
+    @Test
+    void ruleOfExpiry_narrowsTheMargin_onlyForLaterUses() {
+        beginAt(1_000);
+        set(channel(1), "l", false);
+        monotonicMillis = 1;
+        ExpirySettings.Rule rule = new ExpirySettings.Rule(Glob.parse("never"), 10_000);
+        apply(new Command.LimitsChanged(table.limits().withExpiry(new ExpirySettings(List.of(rule), true))));
+        set(channel(2), "l", false);
+
+        assertThat(channelsUnusedSince(2_999)).isEmpty();
+        assertThat(channelsUnusedSince(3_000)).containsExactly("c0002");
+    }
+
+    @Test
+    void cleanUp_isNoUseOfTheChannel_butAnotherRemovalIs() {
+        beginAt(1_000);
+        for (ChannelKey channel : List.of(channel(1), channel(2))) {
+            set(channel, "first", false);
+            set(channel, "second", false);
+        }
+
+        utcMillis = 2_000;
+        request(new Request.RemoveLock(channel(1), "first", false, 0, 1_000));
+        request(new Request.RemoveChannel(channel(1), 999));
+        request(new Request.RemoveLock(channel(2), "first", false));
+
+        assertThat(channelsUnusedSince(601_000)).containsExactly("c0001");
+    }
+
+    @Test
+    void creator_isWhoeverMadeTheLockPermanent() {
+        beginAt(1_000);
+        apply(new Command.SessionOnline("t", 1, "other", "g"));
+        Request temporary = new Request.SetLock(channel(1), "adopted", 0, true, false, 0, 0, 0, true, 0);
+        Request permanent = new Request.SetLock(channel(1), "theirs", 0, true, false, 0, 0, 0, false, 0);
+        apply(new Command.ClientRequest(new Caller("t", 1, 1), temporary));
+        apply(new Command.ClientRequest(new Caller("t", 1, 2), permanent));
+
+        set(channel(1), "adopted", false);
+        set(channel(1), "theirs", false);
+
+        assertThat(view.walk()
+                        .locks(new Selection(Selection.ALL.names(), 0, 0, "u"), null)
+                        .entries())
+                .map(entry -> entry.position().lockName())
+                .containsExactly("adopted");
     }
 
     @Test

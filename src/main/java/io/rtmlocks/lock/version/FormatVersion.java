@@ -140,6 +140,9 @@ public final class FormatVersion {
     /** From this version on, a table records when each channel and lock was last used, and channels can expire. */
     public static final int LAST_USE = 22;
 
+    /** From this version on, the user whose {@code setLock} makes a temporary lock permanent becomes its creator. */
+    public static final int CREATOR_BY_SET = 22;
+
     /** From this version on, a gateway has a shard forget a connected session that has stopped using it. */
     public static final int FORGOTTEN_SESSIONS = 22;
 

@@ -314,6 +314,11 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         if (text.isEmpty() || text.length() > PATTERN_LENGTH_MAX) {
             throw AdminException.badRequest("match must have from 1 to " + PATTERN_LENGTH_MAX + " characters");
         }
+        // A glob drops any other backslash, so CORP\alice would select CORPalice.
+        if (text.replaceAll("\\\\[*/\\\\]", "").contains("\\")) {
+            throw AdminException.badRequest(
+                    "match has a single backslash: inside a name, write a backslash as \\\\, a star as \\* and a slash as \\/");
+        }
         try {
             return route.selectsLocks() ? LockPath.pattern(text) : LockPattern.allLocksOf(Glob.parse(text));
         } catch (IllegalArgumentException e) {

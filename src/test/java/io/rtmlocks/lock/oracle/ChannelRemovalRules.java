@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code removeChannel} and expiry. A channel counts as used by each command that names it, or that finds an owner or a waiter in it. */
+/**
+ * {@code removeChannel} and expiry. A channel counts as used by each command that finds an owner or a waiter in it, and by each that names
+ * it, except a removal of what is unused.
+ */
 final class ChannelRemovalRules {
 
     private final Oracle oracle;
@@ -32,9 +35,12 @@ final class ChannelRemovalRules {
     }
 
     List<ChannelKey> usedBy(Command command) {
+        Request request = command instanceof Command.ClientRequest client ? client.request() : null;
+        boolean removesUnused = (request instanceof Request.RemoveLock lock && lock.unusedSinceUtcMillis() != 0)
+                || (request instanceof Request.RemoveChannel channel && channel.unusedSinceUtcMillis() != 0);
         return Stream.concat(
                         model.nonEmptyChannels.stream().filter(this::isInUse),
-                        Stream.ofNullable(command.channelOfClient()))
+                        Stream.ofNullable(removesUnused ? null : command.channelOfClient()))
                 .toList();
     }
 

@@ -32,7 +32,8 @@ final class LockLifecycleRules {
             if (lock != null) {
                 lock.usedUtcMillis = model.moment.utcMillis();
             }
-            if (lock != null && !command.isTemporary()) {
+            if (lock != null && lock.isTemporary && !command.isTemporary()) {
+                lock.creator = session.userId;
                 makePermanent(lock);
             }
             if (lock != null && command.updateExisting() && command.ttlSeconds() != 0) {
