@@ -138,15 +138,16 @@ final class AcquireCall {
             String reason = "another call on this client holds the lock";
             fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
         }
-        if (state == State.TURNS && TurnOrder.isNext(this)) {
-            reserveRequest();
-        }
+        reserveIfNext();
         turns.forEach(lock -> lock.call().ifPresent(AcquireCall::yieldIfInTheWay));
         return grants;
     }
 
     /** Keeps later requests for the locks from overtaking this call while it waits for an answer, such as that to a release. */
-    private void reserveRequest() {
+    void reserveIfNext() {
+        if (state != State.TURNS || reservation != null || !TurnOrder.isNext(this)) {
+            return;
+        }
         turns.forEach(lock -> lock.next().ifPresent(AcquireCall::dropReservation));
         reservation = requests.reserve("acquireLock", fields());
         turns.forEach(lock -> lock.setNext(this));

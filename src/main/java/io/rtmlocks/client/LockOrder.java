@@ -12,10 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requests that change a lock in the order in which they were made, although some are paced, or refused and retried. Requests
@@ -30,8 +34,8 @@ import java.util.stream.Stream;
  * has not been sent yet             | it is held back by a postponed request, and so is postponed too
  * is irreversible, or follows one   | it also waits for the earlier reply, except that of a waiting acquire
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
- * releases the lock                 | it only waits for a hand-over, an irreversible request or a postponed
- *                                   |   write; AcquireCall and Renewal undo an acquire that it overtakes
+ * releases the lock                 | it only waits for a hand-over, an irreversible request or the storage;
+ *                                   |   AcquireCall and Renewal undo an acquire that it overtakes
  * is a write that the lock guards   | it waits for an irreversible request or a postponed acquire
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
@@ -39,10 +43,14 @@ import java.util.stream.Stream;
  * </pre>
  *
  * A channel's storage is shared by its locks, so its reads, writes and commits also wait for a postponed commit, and for a read or write
- * that is held back. Reads and writes are never repeated here. A channel's removal counts as a request for each of its locks and for its
- * storage.
+ * that is held back. A request that frees a lock waits for the replies to the channel's earlier reads and writes, so that the next owner
+ * finds what was written. A commit to the storage only waits for those that are postponed, refused or guarded by its lock, because commits
+ * and writes could otherwise never be on their way together. Reads and writes are never repeated here. A channel's removal counts as a
+ * request for each of its locks and for its storage.
  *
- * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire.
+ * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. A
+ * removal with {@code onlyIfFree} must not cost the client a lock, so it waits for a ping behind the acquire: a node refuses a request
+ * before it answers a later ping.
  * Confined to the event loop.
  */
 final class LockOrder {
@@ -54,6 +62,8 @@ final class LockOrder {
     private static final Set<String> OVERWRITING = Set.of("setLock", "askForLock");
 
     private static final Set<String> OTHER_CHANGES = Set.of("acquireLock", "changeWait", "releaseLock");
+
+    private static final Set<String> FREEING = Set.of("releaseLock", "commitLock", "removeLock", "revokeLock");
 
     /** The place of a request in the queues of its locks. */
     private final class Place {
@@ -67,6 +77,16 @@ final class LockOrder {
         /** For a {@code setLock} that has succeeded: the earlier requests because of which it is repeated. */
         private List<Place> undoers = List.of();
 
+        /** For a read or write: the requests that free a lock, and have waited for its reply. */
+        private final Set<Place> followers = new LinkedHashSet<>();
+
+        /** For a read or write: whether a request that frees a lock has waited for it or for a later one. */
+        private boolean isFollowed;
+
+        /** For a waiting acquire that a removal with {@code onlyIfFree} waits for: the ping behind its latest attempt. */
+        private @Nullable CompletableFuture<?> ping;
+
+        private boolean needsPing;
         private boolean endedWithoutEffect;
         private boolean isPostponed;
         private boolean isHeldBack;
@@ -78,8 +98,8 @@ final class LockOrder {
 
         boolean waitsFor(Place earlier) {
             if (request.operation().equals("releaseLock")) {
-                boolean needsLock = earlier.isStorageCall() ? earlier.isPostponed : earlier.isRemovalOrRevocation();
-                return earlier.request.needsGrantOf(request) || (needsLock && !earlier.followsUnsentAcquire());
+                return earlier.request.needsGrantOf(request)
+                        || (earlier.isRemovalOrRevocation() && !earlier.followsUnsentAcquire());
             }
             if (request.purpose() == Purpose.KEEPS_LOCK) {
                 return earlier.isPostponed
@@ -87,6 +107,9 @@ final class LockOrder {
                         && !earlier.request.isInFlight();
             }
             boolean isRemovalInvolved = request.removesChannel() || earlier.request.removesChannel();
+            if (request.operation().equals("commitLock") && earlier.isStorageCall()) {
+                return earlier.isPostponed || earlier.request.wasRefused() || sharesLockWith(earlier);
+            }
             if (!isRemovalInvolved && (earlier.isStorageCall() || !sharesLockWith(earlier))) {
                 return earlier.isPostponed;
             }
@@ -94,7 +117,13 @@ final class LockOrder {
                 return earlier.isIrreversible() || (earlier.isAcquire() && earlier.isPostponed);
             }
             boolean needsReply = isIrreversible() || earlier.isIrreversible();
-            return earlier.isPostponed || (needsReply && !earlier.request.mayBeQueued());
+            boolean mayBeRefused =
+                    !earlier.request.mayBeQueued() || (request.removesOnlyIfFree() && !earlier.isAdmitted());
+            return earlier.isPostponed || (needsReply && mayBeRefused);
+        }
+
+        private boolean isAdmitted() {
+            return request.isInFlight() && ping != null && ping.isDone();
         }
 
         void setHeldBack(boolean isNow) {
@@ -139,6 +168,9 @@ final class LockOrder {
         /** An index, so that a reply need not visit the requests of a batch that are only waiting to be paced. */
         private final NavigableSet<Place> heldBack = new TreeSet<>(BY_AGE);
 
+        /** For a channel's storage: an index of its reads and writes. */
+        private final NavigableSet<Place> storageCalls = new TreeSet<>(BY_AGE);
+
         void setHeldBack(Place place) {
             if (place.isHeldBack) {
                 heldBack.add(place);
@@ -151,6 +183,7 @@ final class LockOrder {
     private final EventLoop loop;
     private final Consumer<Request> transmit;
     private final Consumer<Request> onAwaited;
+    private final Supplier<CompletableFuture<?>> ping;
     private final Map<Request, Place> places = new HashMap<>();
     private final Map<LockRef, Queue> queues = new HashMap<>();
 
@@ -162,8 +195,14 @@ final class LockOrder {
     /**
      * @param transmit sends a request that was held back
      * @param onAwaited gets a request that holds back a later one
+     * @param ping sends a ping that is repeated until it is answered
      */
-    LockOrder(EventLoop loop, Consumer<Request> transmit, Consumer<Request> onAwaited) {
+    LockOrder(
+            EventLoop loop,
+            Consumer<Request> transmit,
+            Consumer<Request> onAwaited,
+            Supplier<CompletableFuture<?>> ping) {
+        this.ping = ping;
         this.loop = loop;
         this.transmit = transmit;
         this.onAwaited = onAwaited;
@@ -196,6 +235,9 @@ final class LockOrder {
             if (each.locks.add(lock)) {
                 queue.all.add(each);
                 queue.setHeldBack(each);
+                if (each.isStorageCall() && lock.equals(lock.ofChannel())) {
+                    queue.storageCalls.add(each);
+                }
             }
         }
     }
@@ -208,6 +250,8 @@ final class LockOrder {
         place.isPostponed = false;
         place.setHeldBack(false);
         resumeAfter(place);
+        resume(List.copyOf(place.followers));
+        queuesOf(place).forEach(queue -> queue.storageCalls.remove(place));
         request.storageChannel()
                 .ifPresent(channel -> removals.computeIfPresent(
                         channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
@@ -225,23 +269,88 @@ final class LockOrder {
         }
         List<Place> awaited = before(place).filter(place::waitsFor).toList();
         awaited.forEach(earlier -> onAwaited.accept(earlier.request));
-        place.setHeldBack(!awaited.isEmpty());
+        if (request.removesOnlyIfFree()) {
+            awaited.stream()
+                    .filter(earlier -> earlier.request.mayBeQueued() && !earlier.needsPing)
+                    .forEach(this::pingBehind);
+        }
+        boolean followsStorage = followsStorage(place);
+        place.setHeldBack(followsStorage || !awaited.isEmpty());
         place.isPostponed |= place.isHeldBack;
         return place.isHeldBack;
     }
 
-    /** Whether a logout would cut this request short: it is irreversible, or it waits for its turn and outlasts the session. */
+    /** Decides whether a request has to wait for reads or writes because it frees a lock. If so, it follows the latest of them. */
+    private boolean followsStorage(Place place) {
+        Request request = place.request;
+        if (!FREEING.contains(request.operation()) || request.storageChannel().isPresent()) {
+            return false;
+        }
+        NavigableSet<Place> calls = storageCallsOf(request);
+        if (calls.isEmpty()) {
+            return false;
+        }
+        NavigableSet<Place> earlier = calls.headSet(unsentAcquireBefore(place).orElse(place), false);
+        if (earlier.isEmpty()) {
+            return false;
+        }
+        earlier.last().followers.add(place);
+        for (Place call : earlier.descendingSet()) {
+            if (call.isFollowed) {
+                break;
+            }
+            call.isFollowed = true;
+            onAwaited.accept(call.request);
+        }
+        return true;
+    }
+
+    /** Such an acquire may be waiting for this release, and later writes for the acquire. */
+    private Optional<Place> unsentAcquireBefore(Place place) {
+        return before(place)
+                .filter(earlier -> place.request.operation().equals("releaseLock") && earlier.isAcquire())
+                .filter(acquire -> acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
+                .min(Queue.BY_AGE);
+    }
+
+    /** The pending reads and writes in the channel of this request, oldest first. */
+    private NavigableSet<Place> storageCallsOf(Request request) {
+        Queue queue = queues.get(request.channel());
+        return queue == null ? new TreeSet<>(Queue.BY_AGE) : queue.storageCalls;
+    }
+
+    int storageCallCount(Request request) {
+        return storageCallsOf(request).size();
+    }
+
+    private void pingBehind(Place acquire) {
+        acquire.needsPing = true;
+        acquire.ping = acquire.request.isInFlight() ? ping.get() : null;
+        if (acquire.ping != null) {
+            var unused = acquire.ping.whenComplete((reply, failure) -> resumeAfter(acquire));
+        }
+    }
+
+    /**
+     * Whether a logout would cut this request short: it is irreversible, a release waits for it, or it waits for its turn and outlasts the
+     * session.
+     */
     boolean delaysLogout(Request request) {
         Place place = places.get(request);
         if (place == null) {
             return false;
         }
         boolean outlastsSession = place.isStorageCall() || request.operation().equals("setLock");
-        return place.isIrreversible() || (place.isPostponed && !place.wasRefused && outlastsSession);
+        return place.isIrreversible()
+                || place.isFollowed
+                || (place.isPostponed && !place.wasRefused && outlastsSession);
     }
 
     void onSent(Request request) {
         Place place = places.get(request);
+        if (place != null && place.needsPing) {
+            pingBehind(place);
+        }
         if (place != null && place.isPostponed) {
             place.isPostponed = place.wasRefused && !request.mayBeQueued();
             resumeAfter(place);
@@ -310,9 +419,12 @@ final class LockOrder {
 
     /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
-        List<Place> heldBack = queuesOf(place)
+        resume(queuesOf(place)
                 .flatMap(queue -> queue.heldBack.tailSet(place, false).stream())
-                .toList();
+                .toList());
+    }
+
+    private void resume(List<Place> heldBack) {
         if (!heldBack.isEmpty()) {
             loop.execute(() -> heldBack.stream()
                     .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))

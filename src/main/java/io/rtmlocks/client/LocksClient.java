@@ -64,8 +64,8 @@ import org.jspecify.annotations.Nullable;
  * that queue. If your program needs more, raise {@code limits.acquirePerSecond} on the nodes, or use several clients.
  *
  * <p>Calls that change the same lock take effect in their order, even if you do not wait for their futures. While one is queued or retried,
- * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it. Removing a lock or its
- * channel fails this client's earlier calls that are waiting for it.
+ * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it, and for earlier calls to the
+ * storage of its channel. Removing a lock or its channel fails this client's earlier calls that are waiting for it.
  */
 public final class LocksClient implements AutoCloseable {
     /** The operations that {@link #request} refuses, because the client has methods for them or sends them automatically. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * loop neither floods the service nor starves its other calls.
  *
  * <p>A request that holds back a later one for its lock (see {@link LockOrder}) moves to the front of the backlog, because the later one
- * would otherwise time out behind requests that have nothing to do with it.
+ * would otherwise time out behind requests that have nothing to do with it. So does work under a grant.
  *
  * <p>A lasting backlog is logged as a warning, because the program would otherwise slow down without any explanation. Confined to the event
  * loop.
@@ -47,6 +47,7 @@ final class RequestPace {
     private final SendWindow window;
     private final RefusalRun refusals;
     private boolean isFillDue;
+    private boolean isReserveFillDue;
     private long urgentPacedUntilMillis = Long.MIN_VALUE;
     private boolean wasUrgent;
     private boolean isActive;
@@ -81,7 +82,7 @@ final class RequestPace {
     boolean holdsBack(Requests.Request request) {
         window.remove(request);
         boolean waits = switch (request.purpose()) {
-            case WORK -> isActive || !waiting.isEmpty() || window.isFull() || breakMillis() > 0;
+            case WORK -> isActive || (isCongested() && !window.hasReserveFor(request));
             case KEEPS_LOCK -> isActive && (!urgent.isEmpty() || loop.nowMillis() < urgentPacedUntilMillis);
             case FREES_LOCK -> false;
         };
@@ -91,6 +92,10 @@ final class RequestPace {
             fillWindowSoon();
         }
         return waits;
+    }
+
+    private boolean isCongested() {
+        return !waiting.isEmpty() || window.isFull() || breakMillis() > 0;
     }
 
     private long breakMillis() {
@@ -105,7 +110,7 @@ final class RequestPace {
 
     /** The request will not be sent again. One that waits for a retry keeps its room in the window until then. */
     void onEnded(Requests.Request request) {
-        window.remove(request);
+        window.onEnded(request);
     }
 
     /** Comes before all pending requests are offered again. */
@@ -117,6 +122,7 @@ final class RequestPace {
     }
 
     private void fillWindowSoon() {
+        fillReserveSoon();
         if (!isActive && !isFillDue && !waiting.isEmpty()) {
             isFillDue = true;
             if (breakMillis() > 0) {
@@ -127,6 +133,25 @@ final class RequestPace {
         }
     }
 
+    private void fillReserveSoon() {
+        if (!isReserveFillDue && fitsInReserve()) {
+            isReserveFillDue = true;
+            loop.execute(() -> {
+                while (fitsInReserve()) {
+                    var unused = send.test(waiting.pollFirstEntry().getValue());
+                }
+                isReserveFillDue = false;
+            });
+        }
+    }
+
+    /** Whether the first waiting request can leave, however full the window is. */
+    private boolean fitsInReserve() {
+        return !isActive
+                && !waiting.isEmpty()
+                && window.hasReserveFor(waiting.firstEntry().getValue());
+    }
+
     private void fillWindow() {
         while (!isActive && !waiting.isEmpty() && !window.isFull() && breakMillis() == 0) {
             var unused = send.test(waiting.pollFirstEntry().getValue());
@@ -135,7 +160,7 @@ final class RequestPace {
         if (!window.isFull()) {
             fillWindowSoon();
         } else if (!isActive && !waiting.isEmpty()) {
-            window.probeIfStuck();
+            window.probe();
         }
     }
 
@@ -149,7 +174,7 @@ final class RequestPace {
 
     private void enqueue(Requests.Request request) {
         if (request.purpose() == Requests.Purpose.WORK) {
-            waiting.put(request.isAwaited() ? Long.MIN_VALUE + request.id() : request.id(), request);
+            waiting.put(request.hasPriority() ? Long.MIN_VALUE + request.id() : request.id(), request);
         } else {
             urgent.put(request.id(), request);
         }
@@ -159,6 +184,7 @@ final class RequestPace {
     void onAwaited(Requests.Request request) {
         if (waiting.remove(request.id(), request)) {
             enqueue(request);
+            fillReserveSoon();
         }
     }
 

@@ -53,7 +53,7 @@ final class Requests {
         private final Purpose purpose;
         private boolean isRetried = true;
         private boolean isInFlight;
-        private boolean isAwaited;
+        private boolean hasPriority;
         private int sends;
         private long sentMillis;
         private long sendNumber;
@@ -97,17 +97,30 @@ final class Requests {
             return operation.equals("removeChannel");
         }
 
+        boolean removesOnlyIfFree() {
+            return operation.equals("removeLock") && Boolean.TRUE.equals(frame.get("onlyIfFree"));
+        }
+
+        LockRef channel() {
+            return LockRef.channelOf(frame);
+        }
+
         /** The channel whose storage the request reads or writes. */
         Optional<LockRef> storageChannel() {
             boolean usesStorage = isStorageCall()
                     || removesChannel()
                     || (operation.equals("commitLock") && frame.containsKey("storage"));
-            return usesStorage ? Optional.of(LockRef.channelOf(frame)) : Optional.empty();
+            return usesStorage ? Optional.of(channel()) : Optional.empty();
         }
 
         /** Whether this is an acquire that the service may put into a lock's queue. */
         boolean mayBeQueued() {
             return operation.equals("acquireLock") && Boolean.TRUE.equals(frame.get("retry"));
+        }
+
+        /** Whether the service may withhold the reply for any length of time. */
+        boolean mayBeHeld() {
+            return mayBeQueued() || (operation.equals("getTicket") && Boolean.TRUE.equals(frame.get("afterAcquire")));
         }
 
         /** Whether this is a commit or a hand-over, which would fail after the given release. */
@@ -140,9 +153,14 @@ final class Requests {
             return isInFlight;
         }
 
-        /** Whether a later request for the same lock has had to wait for this one. */
-        boolean isAwaited() {
-            return isAwaited;
+        /** Whether the request goes ahead of a batch, because it is work under a grant, or a later request has had to wait for it. */
+        boolean hasPriority() {
+            return hasPriority;
+        }
+
+        /** Whether the service has refused an attempt for the moment. */
+        boolean wasRefused() {
+            return undecided != null;
         }
 
         boolean wasSent() {
@@ -222,7 +240,8 @@ final class Requests {
         this.acquirePace = newPace("limits.acquirePerSecond");
         this.otherPace = newPace("limits.opsPerSecond");
         this.storagePace = newPace("limits.workPerSecond");
-        this.order = new LockOrder(scheduler.loop(), this::transmit, this::onAwaited);
+        this.order = new LockOrder(
+                scheduler.loop(), this::transmit, this::onAwaited, () -> startWithoutTimeout("ping", Map.of()));
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -259,7 +278,18 @@ final class Requests {
     }
 
     Request start(Purpose purpose, String operation, Map<String, ?> fields) {
-        Request request = startWithoutTimeout(purpose, operation, fields);
+        return withTimeout(startWithoutTimeout(purpose, operation, fields));
+    }
+
+    /** Starts a storage call or a request for a ticket under a grant. It has priority, unless it is part of a batch of storage calls. */
+    Request startUnderGrant(String operation, Map<String, ?> fields) {
+        Request request = new Request(nextId(), Purpose.WORK, operation, fields);
+        request.hasPriority = !request.isStorageCall() || order.storageCallCount(request) < SendWindow.RESERVE_MAX;
+        order.add(request);
+        return withTimeout(submit(request));
+    }
+
+    private Request withTimeout(Request request) {
         scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "timed out waiting for a reply"));
         return request;
     }
@@ -322,7 +352,7 @@ final class Requests {
     }
 
     private void onAwaited(Request request) {
-        request.isAwaited = true;
+        request.hasPriority = true;
         RequestPace pace = paceOf(request);
         if (pace != null) {
             pace.onAwaited(request);
@@ -488,7 +518,10 @@ final class Requests {
         CompletableFuture<?>[] changes = pending.stream()
                 .filter(request -> request.isCommitOrHandOver() || order.delaysLogout(request))
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(changes).handle((nothing, failure) -> true);
+        // The last step is a task of its own, so that the releases that have waited for these requests leave first.
+        return changes.length == 0
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.allOf(changes).handleAsync((nothing, failure) -> true, scheduler.loop()::execute);
     }
 
     /** Must come before anything is sent on the new connection. */

@@ -11,11 +11,16 @@ import java.util.function.Supplier;
  * Limits the requests that are on their way, so that the client hears of a rate limit before it has sent a whole batch, and heartbeats
  * never wait behind one.
  *
- * <p>An acquire that waits in a lock's queue has no reply, but must not take up room for long. If the window stays full, the client sends a
- * ping. A node handles frames in order, so the ping's reply shows that the node has accepted the acquires before it. Confined to the event
- * loop.
+ * <p>A request that the service holds, such as an acquire in a lock's queue, has no reply, but must not take up room. While the window is
+ * full, the client therefore sends a ping behind such requests. A node handles frames in order, so the ping's reply shows that the node has
+ * accepted them.
+ *
+ * <p>A few requests with priority can use a <i>reserve</i> instead, even during the pause of a {@link RefusalRun}. One that is refused
+ * keeps its place there until it ends, and is retried like any other, so the reserve adds only a few refusals. Confined to the event loop.
  */
 final class SendWindow {
+    static final int RESERVE_MAX = 16;
+
     private static final int REQUESTS_MAX = 256;
     private static final long PING_AFTER_MILLIS = 100;
 
@@ -23,7 +28,7 @@ final class SendWindow {
     private final Supplier<CompletableFuture<?>> ping;
     private final Runnable onRoom;
     private final Set<Requests.Request> requests = new HashSet<>();
-    private long departures;
+    private final Set<Requests.Request> reserve = new HashSet<>();
     private boolean isProbing;
 
     /** @param onRoom is called when a request has left the window */
@@ -37,13 +42,26 @@ final class SendWindow {
         return requests.size() >= REQUESTS_MAX;
     }
 
+    boolean hasReserveFor(Requests.Request request) {
+        return request.hasPriority() && !request.wasRefused() && !request.mayBeHeld() && reserve.size() < RESERVE_MAX;
+    }
+
     void add(Requests.Request request) {
+        if (hasReserveFor(request)) {
+            reserve.add(request);
+        }
         requests.add(request);
     }
 
     void remove(Requests.Request request) {
         if (requests.remove(request)) {
-            departures++;
+            onRoom.run();
+        }
+    }
+
+    void onEnded(Requests.Request request) {
+        boolean wasInReserve = reserve.remove(request);
+        if (requests.remove(request) || wasInReserve) {
             onRoom.run();
         }
     }
@@ -51,26 +69,24 @@ final class SendWindow {
     /** The requests and the ping have ended with their connection. */
     void clear() {
         requests.clear();
-        departures++;
+        reserve.clear();
         isProbing = false;
     }
 
     /** Called while requests are waiting for room. */
-    void probeIfStuck() {
+    void probe() {
         if (isProbing) {
             return;
         }
         isProbing = true;
-        long departuresBefore = departures;
         loop.schedule(PING_AFTER_MILLIS, () -> {
-            List<Requests.Request> queued = requests.stream()
-                    .filter(request -> request.mayBeQueued() && request.isInFlight())
+            List<Requests.Request> held = requests.stream()
+                    .filter(request -> request.mayBeHeld() && request.isInFlight())
                     .toList();
-            if (departures != departuresBefore || queued.isEmpty()) {
+            if (held.isEmpty()) {
                 endProbe(List.of());
             } else {
-                var unused =
-                        ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? queued : List.of()));
+                var unused = ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? held : List.of()));
             }
         });
     }

@@ -110,14 +110,19 @@ final class SessionLocks {
     CompletableFuture<Frame> start(Requests.Purpose purpose, String operation, Map<String, Object> fields) {
         LocksException ofWaiters = switch (operation) {
             case "removeChannel" -> LocksException.channelRemoved();
-            case "removeLock" -> Boolean.TRUE.equals(fields.get("onlyIfFree")) ? null : LocksException.removed();
+            case "removeLock" -> LocksException.removed();
             case "commitLock" -> "remove".equals(fields.get("then")) ? LocksException.removed() : null;
             default -> null;
         };
         if (ofWaiters == null && !operation.equals("revokeLock") && !operation.equals("dropWaiter")) {
-            return requests.start(purpose, operation, fields);
+            return isUnderGrant(operation, fields)
+                    ? requests.startUnderGrant(operation, fields)
+                    : requests.start(purpose, operation, fields);
         }
         List<LockTurns> affected = locksEndedBy(operation, fields);
+        if (operation.equals("removeLock") && Boolean.TRUE.equals(fields.get("onlyIfFree"))) {
+            affected.forEach(lock -> TurnOrder.firstOf(lock).ifPresent(AcquireCall::reserveIfNext));
+        }
         List<AcquireCall> earlier = ofWaiters == null
                 ? List.of()
                 : affected.stream().flatMap(lock -> lock.calls().stream()).toList();
@@ -131,6 +136,18 @@ final class SessionLocks {
             Scheduler.complete(result, reply, failure);
         });
         return result;
+    }
+
+    /** Whether this asks for the ticket of a lock that the client holds, or uses the storage of a channel in which it holds one. */
+    private boolean isUnderGrant(String operation, Map<String, Object> fields) {
+        if (operation.equals("getTicket")) {
+            return LockRef.allOf(fields).stream()
+                    .flatMap(lock -> find(lock).stream())
+                    .anyMatch(granted::contains);
+        }
+        return operation.endsWith("ChannelMetadata")
+                && locksByChannel.getOrDefault(LockRef.channelOf(fields), Set.of()).stream()
+                        .anyMatch(granted::contains);
     }
 
     private List<LockTurns> locksEndedBy(String operation, Map<String, Object> fields) {

@@ -157,7 +157,7 @@ final class TurnOrder {
         return call.turns().stream().allMatch(lock -> firstOf(lock).equals(Optional.of(call)));
     }
 
-    private static Optional<AcquireCall> firstOf(LockTurns lock) {
+    static Optional<AcquireCall> firstOf(LockTurns lock) {
         return lock.waiting().stream().filter(call -> !isOpenList(call)).findFirst();
     }
 

@@ -307,6 +307,111 @@ class LockOrderTest {
         node.expect("removeLock");
     }
 
+    private void write(String channel) {
+        client.request(
+                "setChannelMetadata", Map.of("channel", channel, "data", List.of(Map.of("key", "k", "value", "v"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"releaseLock", "commitLock", "removeLock", "revokeLock"})
+    void requestThatFreesALock_waitsForABatchOfWrites(String operation) {
+        Grant grant = node.acquire(client, 7, 300);
+        for (int i = 0; i < 900; i++) {
+            write("c");
+        }
+        var unused = operation.equals("releaseLock") ? grant.releaseAsync() : client.request(operation, LOCK);
+
+        for (int i = 0; i < 900; i++) {
+            node.reply(node.expect("setChannelMetadata"), Map.of());
+        }
+        node.expect(operation);
+    }
+
+    @Test
+    void release_waitsForARefusedWrite_andTheLogoutForBoth() {
+        Grant grant = node.acquire(client, 7, 300);
+        write("c");
+        write("c");
+        write("other");
+        grant.releaseAsync();
+        client.closeAsync();
+        node.refuse(node.expect("setChannelMetadata"), -10021);
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+        assertThat(node.expect("setChannelMetadata").getString("channel")).isEqualTo("other");
+        node.expectNothing();
+
+        node.loop.advance(1_000);
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+
+        node.expect("releaseLock");
+        node.expect("logout");
+    }
+
+    @Test
+    void commitToTheStorage_waitsForARefusedWrite() {
+        Grant grant = node.acquire(client, 7, 300);
+        write("c");
+        node.refuse(node.expect("setChannelMetadata"), -10021);
+        grant.commitAsync(Map.of("k", "last"), false);
+        node.expectNothing();
+
+        node.loop.advance(1_000);
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+
+        node.expect("commitLock");
+    }
+
+    @Test
+    void release_doesNotWaitForWritesThatWaitForTheNextAcquire() {
+        CompletableFuture<Grant> cancelled = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        JsonObject acquire = node.expect("acquireLock");
+        cancelled.cancel(false);
+        node.expect("cancelAcquire");
+        client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("removeChannelMetadata", LOCK);
+        write("c");
+
+        node.grant(acquire, 7, 300);
+
+        node.expect("releaseLock");
+    }
+
+    private CompletableFuture<Frame> removeIfFree() {
+        return client.request("removeLock", Map.of("channel", "c", "lockName", "l", "onlyIfFree", true));
+    }
+
+    @Test
+    void removalIfFree_doesNotOvertakeACallThatWaitedInsideTheClient() {
+        Grant grant = node.acquire(client, 7, 300);
+        CompletableFuture<Grant> next = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        grant.releaseAsync();
+        removeIfFree();
+
+        node.reply(node.expect("releaseLock"), Map.of());
+        node.grant(node.expect("acquireLock"), 8, 300);
+
+        node.expect("ping");
+        node.refuse(node.expect("removeLock"), -14007);
+        assertThat(next.join().validFor()).isPositive();
+    }
+
+    @Test
+    void removalIfFree_waitsUntilTheServiceHasAdmittedAWaitingAcquire() {
+        client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        removeIfFree();
+        node.refuse(node.expect("acquireLock"), -10021);
+        node.reply(node.expect("ping"), Map.of());
+        node.expectNothing();
+
+        node.loop.advance(1_000);
+        node.expect("acquireLock");
+        JsonObject ping = node.expect("ping");
+        node.expectNothing();
+        node.reply(ping, Map.of());
+
+        node.expect("removeLock");
+    }
+
     /** One lock at a service that has no other client. */
     private static final class Model {
         private int ttl;

@@ -138,6 +138,83 @@ class RequestPaceTest {
     }
 
     @Test
+    void ticketOfAGrant_goesAheadOfTheBacklog() {
+        Grant grant = node.acquire(client, 7, 300);
+        buildBacklog();
+
+        grant.ticketAsync();
+        node.loop.advance(100);
+
+        assertThat(sent()).map(request -> request.getString("op")).containsExactly("acquireLock", "getTicket");
+    }
+
+    private List<JsonObject> sent() {
+        return Stream.generate(node::poll).takeWhile(Objects::nonNull).toList();
+    }
+
+    private void write(String channel) {
+        client.request(
+                "setChannelMetadata", Map.of("channel", channel, "data", List.of(Map.of("key", "k", "value", "v"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acquireLock", "getChannelMetadata"})
+    void writesUnderAGrant_andItsRelease_doNotWaitForAThrottledBatch(String operation) {
+        Grant grant = node.acquire(client, 7, 300);
+        for (int i = 0; i < 1_000; i++) {
+            var unused = operation.equals("acquireLock")
+                    ? client.acquireAsync("batch", "l" + i, AcquireOptions.CREATE)
+                    : client.request(operation, Map.of("channel", "batch"));
+        }
+        sent().forEach(request -> node.refuse(request, -10021));
+
+        write("c");
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+        IntStream.range(0, 40).forEach(i -> write("c"));
+        grant.releaseAsync();
+
+        for (int i = 0; i < 40; i++) {
+            node.reply(node.expect("setChannelMetadata"), Map.of());
+        }
+        node.expect("releaseLock");
+    }
+
+    @Test
+    void refusedWritesUnderAGrant_pauseLikeOtherRequests() {
+        node.acquire(client, 7, 300);
+        IntStream.range(0, 1_000).forEach(i -> write("c"));
+        sent().forEach(request -> node.refuse(request, -10021));
+
+        node.loop.advance(1_400);
+
+        node.expectNothing();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acquireLock", "getTicket"})
+    void requestsThatTheServiceHolds_leaveTheWindow_evenWhileOthersAreAnswered(String operation) {
+        for (int i = 0; i < 2_000; i++) {
+            String name = (i < 255 ? "held" : "free") + i;
+            var unused = operation.equals("acquireLock")
+                    ? client.acquireAsync("c", name, AcquireOptions.CREATE)
+                    : client.request(operation, Map.of("channel", "c", "lockName", name, "afterAcquire", true));
+        }
+
+        int answered = 0;
+        for (int roundTrip = 0; roundTrip < 10; roundTrip++) {
+            for (JsonObject request : sent()) {
+                if (!request.getString("lockName", "").startsWith("held")) {
+                    node.grant(request, 1, 300);
+                    answered++;
+                }
+            }
+            node.loop.advance(30);
+        }
+
+        assertThat(answered).isGreaterThan(1_000);
+    }
+
+    @Test
     void ownersCommitAsARawRequest_isNotOvertakenByItsRelease() {
         Grant grant = node.acquire(client, 7, 300);
         buildBacklog();

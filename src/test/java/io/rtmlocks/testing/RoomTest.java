@@ -17,6 +17,7 @@ import io.rtmlocks.client.Revocation;
 import io.rtmlocks.client.concurrent.LeaderElection;
 import io.rtmlocks.client.concurrent.RtmLock;
 import java.time.Duration;
+import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -288,6 +289,24 @@ class RoomTest {
         assertThat(failure.join().detail()).isEqualTo("CHANNEL_REMOVED");
         assertThat(locks()).isEmpty();
         assertThat(lock.tryLock()).isTrue();
+    }
+
+    @Test
+    void threadThatAsksForAnRtmLockAfterTheRemoval_getsIt_althoughTheFormerHolderNoticesLater()
+            throws InterruptedException {
+        RtmLock lock = new RtmLock(node.connect("ann"), ROOM, STAGE);
+        lock.lock();
+        host.removeChannel(ROOM);
+        node.advance(Duration.ZERO);
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        Thread later = new Thread(() -> failure.complete(catchThrowable(lock::lock)));
+        later.start();
+        await(() -> later.getState() == Thread.State.WAITING);
+
+        assertThat(catchThrowable(lock::unlock)).isInstanceOf(ConcurrentModificationException.class);
+
+        assertThat(failure.join()).isNull();
+        assertThat(locks()).hasSize(1);
     }
 
     @Test

@@ -56,11 +56,16 @@ public class RtmLock implements Lock {
     /** For each thread, how many {@code unlock} calls are still outstanding for a lock that was lost. Each of those calls throws. */
     private final ThreadLocal<Integer> lostHolds = new ThreadLocal<>();
 
-    /** The current grant, or null. Only the thread that holds {@link #local} may access this field. */
-    private @Nullable Grant grant;
+    /** The current grant, or null. Only the thread that holds {@link #local} may change this field. */
+    private volatile @Nullable Grant grant;
 
     /** The latest dismissal. A thread that finds a different one after it has waited for {@link #local} was dismissed too. */
     private volatile @Nullable LocksException dismissal;
+
+    /** The latest grant whose removal has been noted. Guarded by {@link #removalMonitor}. */
+    private @Nullable Grant removedGrant;
+
+    private final Object removalMonitor = new Object();
 
     /** Uses the named lock, which is created in the service if it does not exist. */
     public RtmLock(LocksClient client, String channel, String name) {
@@ -112,7 +117,7 @@ public class RtmLock implements Lock {
 
     private void lock(AcquireOptions wanted) {
         dropIfLost();
-        LocksException known = dismissal;
+        LocksException known = latestDismissal();
         do {
             local.lock();
         } while (!acquire(
@@ -126,7 +131,7 @@ public class RtmLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         dropIfLost();
-        LocksException known = dismissal;
+        LocksException known = latestDismissal();
         do {
             local.lockInterruptibly();
         } while (!acquire(known, () -> Optional.of(client.acquire(channel, name, forThisThread(options)))));
@@ -160,7 +165,7 @@ public class RtmLock implements Lock {
 
     private boolean tryLock(long nanos, AcquireOptions wanted) throws InterruptedException {
         long end = System.nanoTime() + Math.max(0, nanos);
-        LocksException known = dismissal;
+        LocksException known = latestDismissal();
         return !dropIfLost()
                 && local.tryLock(nanos, TimeUnit.NANOSECONDS)
                 && acquire(known, () -> {
@@ -232,6 +237,26 @@ public class RtmLock implements Lock {
         }
     }
 
+    /** Includes a dismissal of the thread that holds the lock, which may not notice it until much later. */
+    private @Nullable LocksException latestDismissal() {
+        Grant held = grant;
+        if (held != null) {
+            noteRemovalOf(held);
+        }
+        return dismissal;
+    }
+
+    /** Notes each removal only once, because it would otherwise also dismiss the threads that have begun to wait since. */
+    private void noteRemovalOf(Grant held) {
+        synchronized (removalMonitor) {
+            Optional<LocksException> removal = held.removal();
+            if (removal.isPresent() && !held.equals(removedGrant)) {
+                removedGrant = held;
+                noteDismissal(removal.get());
+            }
+        }
+    }
+
     private void noteDismissal(LocksException failure) {
         if (failure.isDismissal()) {
             dismissal = failure;
@@ -242,7 +267,7 @@ public class RtmLock implements Lock {
     private boolean keepIfValid(Grant acquired) {
         boolean isValid = !acquired.validFor().isZero();
         if (!isValid) {
-            acquired.removal().ifPresent(this::noteDismissal);
+            noteRemovalOf(acquired);
             var unused = acquired.releaseAsync();
         }
         return isValid;
@@ -255,8 +280,8 @@ public class RtmLock implements Lock {
             return false;
         }
         lostHolds.set(Objects.requireNonNullElse(lostHolds.get(), 0) + local.getHoldCount());
+        noteRemovalOf(lost);
         grant = null;
-        lost.removal().ifPresent(this::noteDismissal);
         // Release the lost grant anyway, because the service may still count this client as the owner.
         var unused = lost.releaseAsync();
         while (local.isHeldByCurrentThread()) {
