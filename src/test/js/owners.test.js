@@ -89,6 +89,13 @@ test("refusedWatch_isAnError_untilTheTokenIsRenewed", inMemory(async ({ service,
   assert.deepEqual([seen, errors], [["loading", "error", ""], [-14010]]);
 }));
 
+test("refusedWatch_thatCausedTheLogin_isNotSentAgainWithTheSameToken", inMemory(async ({ service, advance }) => {
+  service.refuseNext("subscribe", -14010);
+  const { seen } = watch(service.client("carol"), DOC);
+  await advance(10_000);
+  assert.deepEqual(seen, ["loading", "error"]);
+}));
+
 test("watchOwners_leavesOutARemovedLock_andNeverShowsItAsFree", inMemory(async ({ advance, alice, bob }) => {
   const seen = [];
   await bob.lock.acquireLock(LOCK);

@@ -205,7 +205,8 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     // Only a watcher (`owner` or `watchOwners`) makes the client connect. If just the app's own `subscribe` uses the channel, wait for the
     // next login.
     if (isEnded() || !(watchers.size || isLoggedIn())) return;
-    const askedWith = tokenNumber;
+    // Without a login, the request waits for the next one, and is checked against its token.
+    const askedWith = isLoggedIn() ? tokenNumber : tokenNumber + 1;
     /** @param {RtmError} failure */
     const onRefusal = (failure) => {
       const concernsFormerToken = LACKS_RIGHT.includes(failure.errorCode) && askedWith < tokenNumber;
