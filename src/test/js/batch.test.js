@@ -6,6 +6,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
+import { TASK } from "../../main/js/locks/claim-policies.js";
+import { createClaim } from "../../main/js/locks/claim.js";
+import { createLockMachine } from "../../main/js/locks/lock-machine.js";
+import { createRequests } from "../../main/js/transport/requests.js";
 import { DOC, inMemory } from "./support/in-memory.js";
 import { inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
@@ -193,3 +197,53 @@ for (const [name, end] of [
     }),
   );
 }
+
+/** Counts how often the code under test reads a property of these objects, which measures its work without a clock. */
+function countReads(objects, name) {
+  const counter = { reads: 0 };
+  for (const object of objects) {
+    let value = object[name];
+    Object.defineProperty(object, name, { get: () => (counter.reads++, value), set: (next) => (value = next) });
+  }
+  return counter;
+}
+
+function workOfTasks(count) {
+  const machine = createLockMachine();
+  const claims = Array.from({ length: count }, () => createClaim({ ...LOCK, retry: true }, TASK));
+  const counter = countReads(claims, "state");
+  const steps = () => [machine.next(), machine.next()].filter(Boolean);
+  for (const claim of claims) {
+    machine.add(claim);
+    steps();
+  }
+  for (const [i, claim] of claims.entries()) {
+    assert.equal(claim.state.phase, "ASKING");
+    machine.onAnswer({ ...LOCK, fencingToken: i + 1 });
+    machine.onGrant(claim, { ...LOCK, fencingToken: i + 1 });
+    machine.withdraw(claim);
+    assert.equal(steps()[0].type, "RELEASE");
+    machine.onGrantEnd(LOCK, "RELEASED");
+    steps();
+  }
+  return counter.reads;
+}
+
+function workOfGuardedWrites(count) {
+  const sent = [];
+  let lastId = 0;
+  const requests = createRequests({ timeoutMs: 1000, nextId: () => ++lastId, send: (text) => !!sent.push(JSON.parse(text)) });
+  const first = requests.start("commitLock", { ...LOCK, storage: [] });
+  const counter = countReads([first], "op");
+  const writes = Array.from({ length: count }, () => requests.start("setChannelMetadata", LOCK));
+  assert.equal(sent.length, 1);
+  for (const request of [first, ...writes]) {
+    request.promise.catch(() => {});
+    requests.abandon(request, "over", true);
+  }
+  return counter.reads;
+}
+
+test("eachTaskForOneLock_costsTheSame_howeverManyWait", () => assert.ok(workOfTasks(1000) <= 11 * workOfTasks(100)));
+
+test("heldBackWrite_looksOnlyAtTheWriteBeforeIt", () => assert.equal(workOfGuardedWrites(1000), workOfGuardedWrites(100)));

@@ -13,7 +13,7 @@
  */
 import { termsOf, timeLimitsOf } from "./claim-options.js";
 import { isActive, isAsking, isHolding } from "./claim.js";
-import { isQuiet } from "./lock-table.js";
+import { isQuiet, specialClaimsOf } from "./lock-table.js";
 import { isEarlierRelease, mayChangeLater } from "./refusals.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
 /** @import { RtmError, TakeOver } from "../rtm-locks.js" */
@@ -41,7 +41,7 @@ function needsChange(claim) {
 
 /** The claim of this lock whose change can be sent now, if any. @param {Lock} lock */
 export function nextToChange(lock) {
-  const claim = lock.claims.find(needsChange);
+  const claim = specialClaimsOf(lock).find(needsChange);
   if (!claim) return undefined;
   const isLockFree = isHolding(claim) ? isQuiet(lock) : !lock.inFlight.size;
   return isLockFree ? claim : undefined;

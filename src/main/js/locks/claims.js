@@ -217,7 +217,7 @@ export function createClaims(parts) {
     onGrantEnd(lock, error, endsAt, abortSignal) {
       const { cause } = error.detail;
       if (cause !== "RELEASED") parts.ownTokens.lose(lock);
-      for (const claim of machine.claimsOf(lock).filter(isHolding)) {
+      for (const claim of machine.activeClaimsOf(lock).filter(isHolding)) {
         if (claim.policy.isStanding) listenerOf(claim).onLoss?.(error);
         if (claim.state.isFinal) timers.expireAt(claim, endsAt);
       }

@@ -73,12 +73,14 @@ import {
   isUnwanted,
   resetGrantUse,
   setGrant,
+  specialClaimsOf,
 } from "./lock-table.js";
 import {
   admitBorrowers,
   blockerOf,
   duplicatesOf,
   firstInLine,
+  isSpecial,
   mayBorrow,
   nextInTurn,
   readyCoalescedOf,
@@ -136,7 +138,8 @@ export function createLockMachine(claimsBeforeRemoval) {
       // This claim may have opened a list to overtaking, so that a claim for another lock of that
       // list can start.
       if (isAsking(claim)) {
-        for (const list of lock.claims.filter(isQueuedList)) table.markChanged(list.locks);
+        for (const list of specialClaimsOf(lock).filter(isQueuedList))
+          table.markChanged(list.locks);
       }
     }
   }
@@ -181,8 +184,10 @@ export function createLockMachine(claimsBeforeRemoval) {
 
   /** @param {Claim} claim @param {Lock} lock */
   function leave(claim, lock) {
-    lock.claims = lock.claims.filter((other) => other !== claim);
+    const place = lock.claims.indexOf(claim);
+    if (place >= 0) lock.claims.splice(place, 1);
     lock.active.delete(claim);
+    lock.special.delete(claim);
     claim.locks = claim.locks.filter((other) => other !== lock);
     if (!claim.locks.length) claim.state = { phase: "DONE", staysReserved: true };
     table.markChanged([lock]);
@@ -234,6 +239,7 @@ export function createLockMachine(claimsBeforeRemoval) {
    *   detail of a refusal
    */
   function noteSettings(ref, { maxHolders, moderated }) {
+    if (maxHolders === undefined && !moderated) return;
     for (const claim of table.open(ref).claims) {
       if (typeof maxHolders === "number") claim.removedLimit = maxHolders;
       if (moderated) claim.isModerated = true;
@@ -378,6 +384,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       for (const lock of claim.locks) {
         if (claim.policy.steals) lock.claims.unshift(claim);
         else lock.claims.push(claim);
+        if (isSpecial(claim)) lock.special.add(claim);
         if (mayBorrow(claim)) admitBorrowers(lock);
       }
       if (waits(claim)) return;
@@ -539,7 +546,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       const lock = table.open(event);
       const isLatest = lock.token === event.fencingToken;
       const error = new LockLostError(endingOf(event));
-      for (const claim of lock.claims) {
+      for (const claim of [...lock.claims]) {
         const hadGrant = (isActive(claim) && isLatest) || claim.lastToken === event.fencingToken;
         if (!hadGrant || isDone(claim)) continue;
         if (isHolding(claim)) claim.mustStop = true;
@@ -593,7 +600,8 @@ export function createLockMachine(claimsBeforeRemoval) {
      */
     onGrantEnd(ref, cause, only) {
       const lock = table.open(ref);
-      for (const claim of lock.claims.filter((each) => !only || each === only)) {
+      const concerned = new Set([...specialClaimsOf(lock), ...lock.active]);
+      for (const claim of [...concerned].filter((each) => !only || each === only)) {
         if (isHolding(claim)) lose(claim, lock, cause, !!only);
         else claim.isBorrowing = false;
       }
@@ -610,7 +618,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       if (cause !== "DEADLINE") return;
       // A standing claim must not ask again after a deadline. It normally knows that from its grant
       // (`isFinal`), but not if the deadline was set while it already held the lock.
-      for (const claim of lock.claims) {
+      for (const claim of specialClaimsOf(lock)) {
         if (claim.policy.isStanding && claim.lastToken === fencingToken) expire(claim);
       }
     },
@@ -670,7 +678,7 @@ export function createLockMachine(claimsBeforeRemoval) {
      */
     onClientEnd() {
       for (const lock of table.all()) {
-        for (const claim of lock.claims) {
+        for (const claim of specialClaimsOf(lock)) {
           if (claim.policy.isStanding) end(claim);
         }
         clearGrant(table.open(lock.ref));

@@ -16,6 +16,8 @@ import { countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
  * @property {LockRef} ref
  * @property {Claim[]} claims in the order of their turns
  * @property {Set<Claim>} active the claims that are asking or holding, in the order of their start
+ * @property {Set<Claim>} special the claims that may do more than wait for their turn. With this
+ *   and `active`, a step does not have to look at a long queue of `withLock` calls
  * @property {Set<unknown>} inFlight the releases, cancellations and changes without an outcome yet
  * @property {number} [token] the fencing token of the grant that the service has, or may have, for
  *   this session; `Infinity` if it is unknown
@@ -52,11 +54,21 @@ export function resetGrantUse(lock) {
   lock.staysReserved = false;
 }
 
+/** @param {Set<Claim>} claims @param {(claim: Claim) => unknown} isMeant */
+export function findIn(claims, isMeant) {
+  for (const claim of claims) if (isMeant(claim)) return claim;
+  return undefined;
+}
+
+/** The lock's special claims, in the order of their turns. @param {Lock} lock */
+export const specialClaimsOf = ({ claims, special }) =>
+  special.size > 1 ? claims.filter((claim) => special.has(claim)) : [...special];
+
 /** @param {Lock} lock */
-export const isHeld = (lock) => lock.claims.some(isHolding);
+export const isHeld = (lock) => !!findIn(lock.active, isHolding);
 
 /** Whether no request for the lock is unanswered, not even an acquire. @param {Lock} lock */
-export const isQuiet = (lock) => !lock.inFlight.size && !lock.claims.some(isAsking);
+export const isQuiet = (lock) => !lock.inFlight.size && !findIn(lock.active, isAsking);
 
 /**
  * A claim with an unanswered acquire wants the grant, because the reply may be this very grant.
@@ -73,7 +85,8 @@ function wantsGrant(claim, lock) {
 /** Whether the session has a grant that the SDK has to release. @param {Lock} lock */
 export function isUnwanted(lock) {
   if (!lock.token || lock.isLeftToApp) return false;
-  return !lock.claims.some((claim) => wantsGrant(claim, lock));
+  const isWanting = (/** @type {Claim} */ claim) => wantsGrant(claim, lock);
+  return !findIn(lock.active, isWanting) && !findIn(lock.special, isWanting);
 }
 
 export function createLockTable() {
@@ -110,7 +123,13 @@ export function createLockTable() {
     open({ channel, channelType, lockName }) {
       const ref = { channel, channelType, lockName };
       const locks = locksOf(ref) ?? new Map();
-      const lock = find(ref) ?? { ref, claims: [], active: new Set(), inFlight: new Set() };
+      const lock = find(ref) ?? {
+        ref,
+        claims: [],
+        active: new Set(),
+        special: new Set(),
+        inFlight: new Set(),
+      };
       locks.set(lockName, lock);
       channels.set(channelKeyOf(ref), locks);
       changed.add(lock);
@@ -157,6 +176,9 @@ export function createLockTable() {
 
       /** @param {Ref} ref */
       claimsOf: (ref) => find(ref)?.claims ?? [],
+
+      /** The claims that are asking or holding. @param {Ref} ref */
+      activeClaimsOf: (ref) => [...(find(ref)?.active ?? [])],
 
       /** @param {ChannelRef} channel */
       claimsIn(channel) {

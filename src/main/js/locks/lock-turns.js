@@ -25,10 +25,18 @@
  * @format
  */
 import { isActive, isAsking, isHolding, isQueued, isShared, takesTurns, waits } from "./claim.js";
-import { isOpenList } from "./list-overtaking.js";
-import { isHeld, isQuiet } from "./lock-table.js";
+import { isList, isOpenList } from "./list-overtaking.js";
+import { findIn, isHeld, isQuiet, specialClaimsOf } from "./lock-table.js";
 /** @import { AskingClaim, Claim, QueuedClaim } from "./claim.js" */
 /** @import { Lock } from "./lock-table.js" */
+
+/**
+ * Whether a new claim may do more than wait for its turn, hold one lock and leave. A claim also
+ * becomes special when it borrows a grant.
+ * @param {Claim} claim
+ */
+export const isSpecial = (claim) =>
+  !takesTurns(claim) || !waits(claim) || !!claim.policy.isStanding || isList(claim);
 
 /** @param {Claim} claim */
 const isWillingToShare = (claim) => isShared(claim) && !claim.isYielding;
@@ -56,22 +64,28 @@ function blocks(other, claim, isEarlier) {
  */
 export function blockerOf(claim) {
   if (!takesTurns(claim)) return undefined;
-  for (const { claims } of claim.locks) {
-    const place = claims.indexOf(claim);
-    const blocker = claims.find((other, i) => other !== claim && blocks(other, claim, i < place));
+  const blocksFromBehind = (/** @type {Claim} */ other) =>
+    other !== claim && blocks(other, claim, false);
+  for (const { claims, active, special } of claim.locks) {
+    const first = claims.find((other) => other === claim || blocks(other, claim, true));
+    if (first !== claim) return first;
+    const blocker = findIn(active, blocksFromBehind) ?? findIn(special, blocksFromBehind);
     if (blocker) return blocker;
   }
   return undefined;
 }
 
+/** @param {Claim} claim */
+const waitsInLine = (claim) => isQueued(claim) && !claim.isBorrowing && !isOpenList(claim);
+
 /** The first claim that waits for a grant of its own and cannot be overtaken. @param {Lock} lock */
 export const firstInLine = (lock) =>
-  lock.claims.filter(isQueued).find((claim) => !claim.isBorrowing && !isOpenList(claim));
+  /** @type {QueuedClaim | undefined} */ (lock.claims.find(waitsInLine));
 
 /** The claim whose acquire may be in the service's queue. @param {Lock} lock */
 function possibleWaiterOf(lock) {
   if (isHeld(lock)) return undefined;
-  return lock.claims.find((claim) => isAsking(claim) && waits(claim));
+  return findIn(lock.active, (claim) => isAsking(claim) && waits(claim));
 }
 
 /**
@@ -79,7 +93,7 @@ function possibleWaiterOf(lock) {
  * @param {Lock} lock
  */
 function earlyStartersOf(lock) {
-  const queued = lock.claims.filter(isQueued);
+  const queued = specialClaimsOf(lock).filter(isQueued);
   const waiter = possibleWaiterOf(lock);
 
   // The service lets a session wait for a lock only once.
@@ -133,11 +147,13 @@ export const mayBorrow = (claim) => claim.policy.borrowsGrant && !claim.request.
  * While `keepLock` or a handle holds the lock, lets the queued `withLock` calls borrow its grant.
  * @param {Lock} lock
  */
-export function admitBorrowers({ claims }) {
-  const lender = claims.find((claim) => claim.policy.isStanding && isHolding(claim));
+export function admitBorrowers({ claims, special }) {
+  const lender = findIn(special, (claim) => claim.policy.isStanding && isHolding(claim));
   if (!lender) return;
   for (const claim of claims.filter(isQueued)) {
     const isModeCovered = isShared(claim) || !isShared(lender);
-    if (mayBorrow(claim) && isModeCovered) claim.isBorrowing = true;
+    if (!mayBorrow(claim) || !isModeCovered) continue;
+    claim.isBorrowing = true;
+    special.add(claim);
   }
 }

@@ -147,7 +147,7 @@ export function createSession(options, emit) {
     self: {
       userId,
       owns: (grant) => ownTokens.has(grant) || claims.machine.tokenOf(grant) === grant.fencingToken,
-      asksFor: (lock) => claims.machine.claimsOf(lock).some(({ state }) => state.phase === "ASKING"),
+      asksFor: (lock) => claims.machine.activeClaimsOf(lock).some(({ state }) => state.phase === "ASKING"),
     },
     hasLocksIn,
     isLoggedIn: connection.isLoggedIn,

@@ -61,10 +61,13 @@ const FREEING = ["releaseLock", ...UNREPEATABLE];
 /** The causes with which an acquire is refused, instead of being queued, because of what the session owns. */
 const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
+/** @typedef {{ request: Request, previous?: StorageUse, next?: StorageUse }} StorageUse in the list of a channel's pending requests */
+
 /**
  * @typedef {object} Place
  * @property {string[]} keys the locks that the request changes, or that guard it
  * @property {Set<Request>} followers the requests that wait for it because of the channel's storage or removal
+ * @property {StorageUse} [use]
  * @property {boolean} isRefused
  * @property {boolean} isHeldBack it is due, and waits for an earlier request
  * @property {boolean} keepsTurn it has been sent before, so it does not overtake again, even if it is urgent
@@ -94,8 +97,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
   const places = new Map();
   /** The pending requests of each lock, oldest first. @type {Map<string, Request[]>} */
   const queues = new Map();
-  /** The pending requests that use the storage of each channel, oldest first. @type {Map<string, Set<Request>>} */
-  const storageUsers = new Map();
+  /** The latest pending request that uses the storage of each channel. @type {Map<string, StorageUse>} */
+  const latestUses = new Map();
   /** The pending removals of channels. @type {Set<Request>} */
   const removals = new Set();
 
@@ -118,12 +121,10 @@ export function createLockOrder(transmit, sendPing, hurry) {
 
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
-    const next = neighbours(request, (queue, index) =>
-      queue
-        .slice(index + 1)
-        .filter(isHeldBack)
-        .slice(0, 1),
-    );
+    const next = neighbours(request, (queue, index) => {
+      for (let i = index + 1; i < queue.length; i++) if (isHeldBack(queue[i])) return [queue[i]];
+      return [];
+    });
     const followers = places.get(request)?.followers;
     for (const each of [...next, ...(followers ?? [])]) resume(each);
     followers?.clear();
@@ -159,7 +160,26 @@ export function createLockOrder(transmit, sendPing, hurry) {
     if (!usesStorage(request) && !FREEING.includes(request.op)) return undefined;
     const blocks = (/** @type {Request} */ other) =>
       other.serial < request.serial && isPostponed(other) && (usesStorage(request) || isStorageCall(other));
-    return [...(storageUsers.get(channelKeyOf(request.fields)) ?? [])].filter(blocks).at(-1);
+    let use = places.get(request)?.use ?? latestUses.get(channelKeyOf(request.fields));
+    while (use && !blocks(use.request)) use = use.previous;
+    return use?.request;
+  };
+
+  /** @param {Request} request @returns {StorageUse} */
+  const addUse = (request) => {
+    const channelKey = channelKeyOf(request.fields);
+    const use = { request, previous: latestUses.get(channelKey) };
+    if (use.previous) use.previous.next = use;
+    latestUses.set(channelKey, use);
+    return use;
+  };
+
+  /** @param {StorageUse} use */
+  const removeUse = ({ request, previous, next }) => {
+    if (previous) previous.next = next;
+    if (next) next.previous = previous;
+    else if (previous) latestUses.set(channelKeyOf(request.fields), previous);
+    else latestUses.delete(channelKeyOf(request.fields));
   };
 
   /** A request for which this one has to wait because one of the two removes their channel. @param {Request} request */
@@ -179,23 +199,26 @@ export function createLockOrder(transmit, sendPing, hurry) {
       if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request))) return;
       if (request.op === "removeChannel") removals.add(request);
       const keys = removals.has(request) ? [] : lockKeysOf(request);
-      places.set(request, { keys, isRefused: false, isHeldBack: false, keepsTurn: false, overtaken: new Set(), followers: new Set() });
-      const channelKey = channelKeyOf(request.fields);
-      if (usesStorage(request)) storageUsers.set(channelKey, (storageUsers.get(channelKey) ?? new Set()).add(request));
-      for (const key of keys) queues.set(key, [...(queues.get(key) ?? []), request]);
+      const use = usesStorage(request) ? addUse(request) : undefined;
+      const flags = { isRefused: false, isHeldBack: false, keepsTurn: false };
+      places.set(request, { keys, use, ...flags, overtaken: new Set(), followers: new Set() });
+      for (const key of keys) {
+        const queue = queues.get(key) ?? [];
+        queue.push(request);
+        queues.set(key, queue);
+      }
     },
 
     /** @param {Request} request */
     remove(request) {
       resumeAfter(request);
-      for (const key of places.get(request)?.keys ?? []) {
-        const rest = queues.get(key)?.filter((each) => each !== request) ?? [];
-        if (rest.length) queues.set(key, rest);
-        else queues.delete(key);
+      const { keys = [], use } = places.get(request) ?? {};
+      for (const key of keys) {
+        const queue = queues.get(key) ?? [];
+        queue.splice(queue.indexOf(request), 1);
+        if (!queue.length) queues.delete(key);
       }
-      const channelKey = channelKeyOf(request.fields);
-      const users = storageUsers.get(channelKey);
-      if (users?.delete(request) && !users.size) storageUsers.delete(channelKey);
+      if (use) removeUse(use);
       places.delete(request);
       removals.delete(request);
     },
@@ -205,13 +228,11 @@ export function createLockOrder(transmit, sendPing, hurry) {
       const place = places.get(request);
       if (!place) return false;
       if (request.isFlushed) return (place.isHeldBack = false);
-      const earlier = before(request);
-      const blockers = earlier.filter(blockerTestOf(request, place));
       const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
-      if (channelBlocker) {
-        places.get(channelBlocker)?.followers.add(request);
-        blockers.push(channelBlocker);
-      }
+      if (channelBlocker) places.get(channelBlocker)?.followers.add(request);
+      // The queues of its locks, which may be long, matter only once that request has gone ahead.
+      const earlier = channelBlocker ? [] : before(request);
+      const blockers = channelBlocker ? [channelBlocker] : earlier.filter(blockerTestOf(request, place));
       place.isHeldBack = blockers.length > 0;
       if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
       blockers.filter(mayBeQueued).forEach(pingBehind);
