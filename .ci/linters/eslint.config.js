@@ -17,7 +17,7 @@ const LAYERS = [
   ["channels/"],
   ["session/"],
   ["api/"],
-  ["rtm-locks.js", "http.js", "several.js", "using.js"],
+  ["rtm-locks.js", "http.js", "using.js"],
   ["handle/"],
   ["handle.js"],
   ["hooks/"],

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState,
-  Profile, QueueState, RtmError, RTMOptions,
+  ChannelRef, HandleOptions, HandleState, LockHandle, LockRef, Loose, Name, NotInferred, OwnerState,
+  Profile, QueueState, RTMOptions,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -38,11 +38,6 @@ export interface LockState<Value = any>
   ownerOnline: boolean;
   /** Whether the service is reachable. */
   online: boolean;
-  /**
-   * The same as `error` if that is set, and otherwise as `lost`. Despite the declared type, it can also be any error that your own `load`
-   * or `save` has thrown.
-   */
-  reason?: LockLostError | RtmError;
 }
 
 /** The lock that `useOwner` watches. With `withQueue`, it also keeps `ownerOnline` and `waiters` up to date. */

@@ -199,7 +199,7 @@ export interface GrantFields {
   waitedMs: number;
   /** How much longer the lock stays taken even if the page is closed, because of `keepSeconds` or `minHoldSeconds`. Otherwise absent. */
   keptMs?: number;
-  /** Whether the grant is exclusive or shared. Absent if the service runs an earlier release. */
+  /** Whether the grant is exclusive or shared. */
   mode?: LockMode;
   /**
    * The maximum remaining duration of the grant at the moment the service issued it. Absent if there is no limit. Use `validForMs()` for

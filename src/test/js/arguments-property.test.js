@@ -7,7 +7,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { OWNERS, lockStore } from "../../main/js/hooks/lock-stores.js";
-import { withLocks } from "../../main/js/several.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { holdLock } from "../../main/js/using.js";
 import { sleep } from "./support/in-memory.js";
@@ -67,7 +66,7 @@ function drawCalls(pick) {
     [lock, basic("cancelAcquire")],
     [{ ...lock, owner: maybe(...USERS) }, (rtm, options) => rtm.lock.revokeLock(options)],
     [{ ...lock, ...acquire }, (rtm, options) => rtm.lock.withLock(options, work)],
-    [{ ...channel, lockNames: ["0", "7", "0"], ...acquire }, (rtm, options) => withLocks(rtm, options, work)],
+    [{ ...channel, lockNames: ["0", "7", "0"], ...acquire }, (rtm, options) => rtm.lock.withLock(options, work)],
     [{ ...lock, ...acquire }, async (rtm, options) => (await holdLock(rtm, options).then(work))[Symbol.asyncDispose]()],
     [{ ...channel, ...terms, steal: maybe(true) }, (rtm, { channel, channelType, ...options }) =>
       rtm.locks(channel, { channelType }).request(7, options, work)],

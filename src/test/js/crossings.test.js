@@ -323,7 +323,7 @@ test("login_answeredWhileALogoutWaitsForIt_nothingIsAskedOfTheSessionThatEnds", 
   const { rtm } = await holding(world);
   await world.last.hangUp(1006);
   const out = rtm.logout();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 1, position: 1 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 1, position: 1, mode: "exclusive" }] });
   await assert.rejects(rtm.lock.acquireLock({ ...LOCK, retry: true }), { errorCode: -10002 });
   await world.last.reply(world.last.expect("logout"));
   await out;
@@ -374,7 +374,7 @@ test("frozenPage_hearsAnOldAnswer_afterItAskedAgain_andDoesNotTakeItForNew", inW
 
 test("frozenPage_hearsAnOldAnswer_afterItTookUpThePlaceBeforeAReload_andDoesNotTakeItForNew", inWorld(async (world) => {
   const page = await (await world.page()).reload();
-  const rtm = await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1 }] });
+  const rtm = await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1, mode: "exclusive" }] });
   world.time.freeze(40_000);
   const acquire = caught(rtm.lock.acquireLock({ ...LOCK, retry: true }));
   await turn();
@@ -399,7 +399,7 @@ test("releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack
 
 test("placeOfThePageBeforeAReload_whoseLockIsReleased_isNotTakenUpAnyMore", inWorld(async (world) => {
   const page = await (await world.page()).reload();
-  const rtm = await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1 }] });
+  const rtm = await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1, mode: "exclusive" }] });
   rtm.lock.releaseLock(LOCK);
   await turn();
   await world.last.say(done(world.last.expect("releaseLock")));
@@ -410,7 +410,7 @@ test("placeOfThePageBeforeAReload_whoseLockIsReleased_isNotTakenUpAnyMore", inWo
 
 test("placeOfThePageBeforeAReload_thatIsGrantedWithoutAReply_isGivenBack", inWorld(async (world) => {
   const page = await (await world.page()).reload();
-  await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1 }] });
+  await page.loggedIn({}, { resumed: true, held: [], waiting: [{ ...LOCK, requestId: 1, position: 1, mode: "exclusive" }] });
   await world.last.say({ event: "heartbeat", n: 1, acked: 0, quorum: true, held: [{ ...LOCK, fencingToken: 7 }] });
   world.last.expect("heartbeat");
   await world.time.advance(10_000);

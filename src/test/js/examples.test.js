@@ -5,7 +5,6 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { documentAt, lockHandle, unsavedEdits } from "../../main/js/handle.js";
 import RTM, { LockLostError } from "../../main/js/rtm-locks.js";
-import { withLocks } from "../../main/js/several.js";
 import { LockService } from "../../main/js/testing/index.js";
 
 const AsyncFunction = (async () => {}).constructor;
@@ -51,7 +50,7 @@ const SCENES = {
 
 /** What the app has. */
 const APP = {
-  RTM, LockLostError, withLocks, lockHandle, documentAt, unsavedEdits,
+  RTM, LockLostError, lockHandle, documentAt, unsavedEdits,
   token: "token", fetchToken: () => "token", fetch: async () => new Response("{}"),
   show: nothing, later: nothing, save: async () => {}, move: nothing, warn: nothing, badge: nothing, render: nothing,
 };
@@ -64,7 +63,7 @@ function sceneFor(example) {
   return SCENES[name];
 }
 
-for (const example of ["rtm-locks.d.ts", "handle.d.ts", "several.d.ts"].flatMap(examplesIn)) {
+for (const example of ["rtm-locks.d.ts", "handle.d.ts"].flatMap(examplesIn)) {
   test(`example: ${example.trim().split("\n")[0]}`, async (t) => {
     const service = new LockService({ fakeTimers: true });
     t.after(service.stop);

@@ -16,8 +16,8 @@ const loggedIn = (story) => inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn({}, { offlineAfterMs: 1e9 });
   const service = world.last;
   const acquire = async (reply, options) => {
-    const grant = rtm.lock.acquireLock({ ...LOCK, ...options });
-    await service.grant(service.expect("acquireLock"), 7, reply);
+    const acquired = rtm.lock.acquireLock({ ...LOCK, ...options });
+    const [grant] = await Promise.all([acquired, service.grant(service.expect("acquireLock"), 7, reply)]);
     return grant;
   };
   await story({ world, time: world.time, rtm, service, acquire });
@@ -41,10 +41,9 @@ test("grantNearItsEnd_asksTheShardNothing", loggedIn(async ({ service, acquire }
   service.expectNothing();
 }));
 
-test("earlierRelease_statesNoEnd", loggedIn(async ({ service, acquire }) => {
-  const grant = await acquire({ ttl: 300 }, { maxHoldSeconds: 3 });
-  await service.say(event("LOCK_ENDING", { endsInMs: 3000 }));
-  assert.equal(grant.validForMs(), 294_000);
+test("nodeThatStatesNoMode_isTooOld_andGetsItsLockBack", loggedIn(async ({ service, acquire }) => {
+  await assert.rejects(acquire({ mode: undefined }), { errorCode: -14001, retryable: false, message: /upgrade the service to 1.4.0/ });
+  service.expect("releaseLock", HELD);
 }));
 
 test("notice_endsTheGrant_asRevoked_alsoWhenItComesBeforeTheReply", loggedIn(async ({ time, rtm, service }) => {
@@ -146,22 +145,22 @@ test("cancelOfAnAbortedAcquire_namesIt", loggedIn(async ({ rtm, service }) => {
 }));
 
 for (const errorCode of [0, -14006])
-  test(`listThatCrossesARepeatedRelease_answered${-errorCode}_isGivenBack`, loggedIn(async ({ world, time, rtm, service }) => {
+  test(`listBehindARepeatedRelease_answered${-errorCode}_isGranted`, loggedIn(async ({ world, time, rtm, service }) => {
     rtm.lock.releaseLock(LOCK).catch(() => {});
     const release = service.expect("releaseLock");
     const acquired = rtm.lock.acquireLock({ channel: "c", lockNames: ["first", "l"], retry: true });
     await service.refuse(release, -14009);
-    const outcome = assert.rejects(acquired, { detail: { cause: "LOST" } });
     await time.advance(1000);
     await service.hangUp(1001);
     await time.advance(0);
     await world.last.comeBack();
     await world.last.refuse(world.last.expect("releaseLock", { acquireId: release.id }), errorCode);
     const locks = [{ lockName: "first", fencingToken: 6, ttl: 30 }, { lockName: "l", fencingToken: 7, ttl: 30 }];
-    await world.last.reply(world.last.expect("acquireLock"), { channel: "c", channelType: "MESSAGE", waitedMs: 500, locks });
-    await outcome;
+    const reply = { channel: "c", channelType: "MESSAGE", mode: "exclusive", waitedMs: 500, locks };
+    await world.last.reply(world.last.expect("acquireLock"), reply);
+    assert.deepEqual((await acquired).locks.map(({ signal }) => signal.aborted), [false, false]);
     await turn();
-    assert.deepEqual(world.last.received.map(({ op, fencingToken }) => `${op} ${fencingToken}`).sort(), ["releaseLock 6", "releaseLock 7"]);
+    world.last.expectNothing();
   }));
 
 test("releaseOfAnOldGrant_doesNotHideThatAReleaseByNameCrossedTheAcquire", loggedIn(async ({ rtm, service }) => {

@@ -13,14 +13,12 @@ class ScriptedHttp {
   /** Requests without a response. @type {any[]} */
   open = [];
   isReachable = true;
-  readsForms = true;
   /** The body of each request. */
   bodies = [];
 
   fetch = async (url, { body, signal }) => {
     if (!this.isReachable) throw new TypeError("failed to fetch");
     this.bodies.push(body);
-    if (!this.readsForms && typeof body !== "string") return { ok: false, status: 400 };
     const [first, ...frames] = linesOf(body).split("\n").map((line) => JSON.parse(line));
     if (!("received" in first) && !first.connectionId) return { ok: false, status: NOBODY_WAITS };
     return new Promise((resolve, reject) => {
@@ -133,14 +131,6 @@ test("requests_areFormsWithOneHarmlessField_whateverTheFramesSay", inNetwork(Ref
 
   assert.ok(http.bodies.every((body) => body instanceof URLSearchParams && /^lines=[\w-]+$/.test(`${body}`)));
   assert.ok(http.bodies.some((body) => linesOf(body).includes(userId)));
-}));
-
-test("nodeThatRefusesForms_getsPlainText_fromThenOn", inNetwork(Refused, async ({ world, http, newClient }) => {
-  http.readsForms = false;
-  await logInOverHttp(world, http, newClient());
-
-  await http.next("received");
-  assert.deepEqual(http.bodies.slice(-3).map((body) => typeof body), ["object", "string", "string"]);
 }));
 
 /** Round trips of 800 ms: two until it is open, one for a reply. */

@@ -77,7 +77,7 @@ test("backFromTheCache_inTime_hasItsLockAndItsPlaceAgain", inWorld(async (world)
   const { id } = world.last.expect("acquireLock", { lockName: "m" });
   await page.follow("https://other.example/");
   page.fire("pageshow", { persisted: true });
-  const waiting = [{ ...LOCK, lockName: "m", requestId: id, position: 1 }];
+  const waiting = [{ ...LOCK, lockName: "m", requestId: id, position: 1, mode: "exclusive" }];
   assert.equal((await world.last.comeBack({ held: [HELD], waiting })).resumeToken, "r1");
   assert.deepEqual(lost, [["l", "PAGE_HIDDEN"]]);
   const again = rtm.lock.acquireLock(LOCK);
@@ -215,7 +215,7 @@ test("discardedTab_withoutAWarning_resumesItsSession", inWorld(async (world) => 
 test("anotherPageOfTheSite_givesBackWhatItDoesNotAskFor_asSoonAsAClosedTabWould", inWorld(async (world) => {
   const { page } = await holding(world);
   const next = await page.follow("https://shop.example/doc/2");
-  const waiting = [{ ...LOCK, lockName: "w", requestId: 3, position: 1 }];
+  const waiting = [{ ...LOCK, lockName: "w", requestId: 3, position: 1, mode: "exclusive" }];
   const places = { held: [HELD, { ...HELD, lockName: "m", fencingToken: 8 }], waiting };
   const { rtm, reply } = await resumes(world, next, places);
   assert.deepEqual(reply.held, places.held);
@@ -233,7 +233,7 @@ test("anotherPageOfTheSite_givesBackWhatItDoesNotAskFor_asSoonAsAClosedTabWould"
 test("inheritedWait_grantedBeforeItIsCancelled_isGivenBack", inWorld(async (world) => {
   const { page } = await holding(world);
   const next = await page.follow("https://shop.example/doc/2");
-  await resumes(world, next, { waiting: [{ ...LOCK, requestId: 3, position: 1 }] });
+  await resumes(world, next, { waiting: [{ ...LOCK, requestId: 3, position: 1, mode: "exclusive" }] });
   await world.time.advance(2000);
   world.last.expect("cancelAcquire");
   await world.last.grant({ id: 3, ...LOCK }, 9);
@@ -243,7 +243,7 @@ test("inheritedWait_grantedBeforeItIsCancelled_isGivenBack", inWorld(async (worl
 test("inheritedWait_granted_andNotAskedFor_isReleased", inWorld(async (world) => {
   const { page } = await holding(world);
   const next = await page.follow("https://shop.example/doc/2");
-  await resumes(world, next, { waiting: [{ ...LOCK, requestId: 3, position: 1 }] });
+  await resumes(world, next, { waiting: [{ ...LOCK, requestId: 3, position: 1, mode: "exclusive" }] });
   await world.last.grant({ id: 3, ...LOCK }, 9);
   await world.time.advance(2000);
   world.last.expect("releaseLock", { fencingToken: 9 });

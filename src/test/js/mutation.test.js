@@ -73,6 +73,21 @@ const nobodyInBetween = inFrames(() => {
   };
 });
 
+/** The service seems to confirm whatever mode the page has last asked for. */
+const modesLookAsAsked = inFrames(() => {
+  const asked = new Map();
+  return {
+    sent(frame) {
+      if (frame.op === "acquireLock") asked.set(frame.channel + frame.lockName, frame.mode ?? "exclusive");
+      return frame;
+    },
+    received(frame) {
+      if (frame.waiting) return { ...frame, waiting: frame.waiting.map((wait) => ({ ...wait, mode: "exclusive" })) };
+      return "waitedMs" in frame ? { ...frame, mode: asked.get(frame.channel + frame.lockName) ?? "exclusive" } : frame;
+    },
+  };
+});
+
 const savesAreNotAwaited = inHandles(({ save }) => ({ save: save && ((...args) => void save(...args).catch(() => {})) }));
 
 /** It has to make up a version, because the handle checks a save whose result has none. */
@@ -137,7 +152,7 @@ const MUTATIONS = [
     aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 7],
     aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST, 3],
     aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts", 4],
-    theModeIsIgnored: [receiving(without("mode")), "aGrantHasItsMode", 56],
+    theModeIsIgnored: [modesLookAsAsked, "aGrantHasItsMode", 56],
     loginsAreNotCounted: [sending((frame) => (frame.attempt ? { ...frame, attempt: 1 } : frame)), "aSessionHasOnePage"],
     aCopiedTabTakesTheSessionToo: [inBrowser(() => ({ localStorage: new TabStorage() })), "aSessionHasOnePage", 8],
     nothingIsReleased: [sending((frame) => (frame.op === "releaseLock" ? { op: "ping", id: frame.id } : frame)), "nothingIsLeftBehind"],

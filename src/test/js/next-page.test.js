@@ -15,7 +15,7 @@ async function inheriting(world, wait, options, isEarly) {
   const rtm = (await page.reload()).client();
   const acquire = () => rtm.lock.acquireLock({ ...LOCK, retry: true, ...options }).catch((error) => error);
   const early = isEarly ? acquire() : void rtm.login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: WAIT.id, position: 1, ...wait }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: WAIT.id, position: 1, mode: "exclusive", ...wait }] });
   return { outcome: early ?? acquire() };
 }
 
@@ -46,7 +46,7 @@ for (const [when, isEarly] of Object.entries({ beforeTheLogin: true, afterTheLog
   }));
 }
 
-test("grantInAnotherMode_ofAWaitWhoseModeWasNotStated_isGivenBack", inWorld(async (world) => {
+test("grantInAnotherMode_ofAnInheritedWait_isGivenBack", inWorld(async (world) => {
   const { outcome } = await inheriting(world, {}, {});
   await world.last.grant(world.last.expect("acquireLock", { id: WAIT.id }), 7, { mode: "shared" });
   assert.equal((await outcome).detail.cause, "OTHER_MODE");
@@ -131,12 +131,6 @@ test("beacon_leavesBeforeAnythingElseRuns_becauseFirefoxMayAbortTheScript", owni
   assert.deepEqual(beaconsAtClose, [1]);
 }));
 
-test("earlierRelease_getsNoBeacon_whichCouldTakeTheSessionFromTheNextPage", owning({}, async ({ world, page, beacons }) => {
-  await world.last.hangUp(1001);
-  page.fire("pagehide", { persisted: false });
-  assert.deepEqual(beacons, []);
-}));
-
 test("logoutWithoutAReply_closesWith4001_becauseAProxyCanCause1000", owning({}, async ({ world, rtm }) => {
   const out = rtm.logout();
   await turn();
@@ -176,7 +170,7 @@ test("grantOfAWaitThatWasGivenUp_isGivenBack_alsoWhenItsReplyIsLost", inWorld(as
   const page = await world.page();
   await page.loggedIn();
   (await page.reload()).client().login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: WAIT.id, position: 1 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: WAIT.id, position: 1, mode: "exclusive" }] });
   await world.time.advance(10_000);
   await world.last.reply(world.last.expect("cancelAcquire"), { cancelled: false });
   await world.last.hangUp(1001);

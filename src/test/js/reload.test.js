@@ -108,7 +108,7 @@ test("reload_acquiringAgain_takesTheOldPlaceInTheQueue", inWorld(async (world) =
   const { id } = world.last.expect("acquireLock");
   const rtm = (await page.reload()).client();
   const login = rtm.login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: id, position: 2 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: id, position: 2, mode: "exclusive" }] });
   assert.equal((await login).waiting[0].position, 2);
   const places = [];
   const acquire = rtm.lock.acquireLock({ ...LOCK, channelType: 1, retry: true, onWaiting: ({ position }) => places.push(position) });
@@ -128,7 +128,8 @@ test("reload_appAsksBeforeTheLoginIsAnswered_hasItsLockAndItsPlaceAsWell", inWor
   const held = rtm.lock.acquireLock({ ...LOCK, retry: true });
   const awaited = rtm.lock.acquireLock({ ...LOCK, lockName: "m", retry: true });
   await turn();
-  await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }], waiting: [{ ...LOCK, lockName: "m", requestId: 2, position: 1 }] });
+  const waiting = [{ ...LOCK, lockName: "m", requestId: 2, position: 1, mode: "exclusive" }];
+  await world.last.comeBack({ held: [{ ...LOCK, fencingToken: 7 }], waiting });
   const requests = [world.last.expect("acquireLock", { lockName: "l" }), world.last.expect("acquireLock", { id: 2, lockName: "m" })];
   await world.last.grant(requests[0], 7);
   await world.last.grant(requests[1], 8);
@@ -144,7 +145,7 @@ test("reload_placeGrantedBeforeAnybodyAsked_isNotTakenForAWaitAnyMore", inWorld(
   await page.loggedIn();
   const rtm = (await page.reload()).client();
   rtm.login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1, mode: "exclusive" }] });
   await world.last.grant({ id: 2, ...LOCK }, 7);
   const acquire = rtm.lock.acquireLock({ ...LOCK, retry: true });
   await turn();
@@ -159,7 +160,7 @@ test("reload_secondAcquireOfTheSameLock_isARequestOfItsOwn", inWorld(async (worl
   await page.loggedIn();
   const rtm = (await page.reload()).client();
   rtm.login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1, mode: "exclusive" }] });
   rtm.lock.acquireLock({ ...LOCK, retry: true });
   const second = assert.rejects(rtm.lock.acquireLock({ ...LOCK, retry: true }), { errorCode: -14003 });
   await turn();
@@ -175,7 +176,7 @@ test("reload_acquireWithoutWaiting_givesTheOldPlaceUp", inWorld(async (world) =>
   await page.loggedIn();
   const rtm = (await page.reload()).client();
   rtm.login();
-  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1 }] });
+  await world.last.comeBack({ waiting: [{ ...LOCK, requestId: 2, position: 1, mode: "exclusive" }] });
   const refused = assert.rejects(rtm.lock.acquireLock(LOCK), { detail: { cause: "BUSY" } });
   await turn();
   world.last.expect("cancelAcquire", LOCK);

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { withLocks } from "../../main/js/several.js";
 import { inWorld } from "./support/page.js";
 import { turn } from "./support/scripted-server.js";
 
 const WISH = { channel: "c", lockNames: ["a", "b"], create: true };
 
 const reply = (...tokens) => ({
-  channel: "c", channelType: "MESSAGE", owner: "alice", waitedMs: 0,
+  channel: "c", channelType: "MESSAGE", owner: "alice", mode: "exclusive", waitedMs: 0,
   locks: tokens.map((fencingToken, i) => ({ lockName: "ab"[i], fencingToken, ttl: 30 })),
 });
 
@@ -19,11 +18,11 @@ async function expectReleases(connection, ...tokens) {
   for (const frame of frames) await connection.reply(frame);
 }
 
-test("withLocks_acquiresAllInOneRequest_runs_andReleasesAll", inWorld(async (world) => {
+test("withLockNames_acquiresAllInOneRequest_runs_andReleasesAll", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   let grant;
   let finish;
-  const result = withLocks(rtm, WISH, (all) => {
+  const result = rtm.lock.withLock(WISH, (all) => {
     grant = all;
     return new Promise((resolve) => (finish = resolve));
   });
@@ -38,10 +37,10 @@ test("withLocks_acquiresAllInOneRequest_runs_andReleasesAll", inWorld(async (wor
   assert.equal(await result, "done");
 }));
 
-test("withLocks_inAnyOrder_waitForEachOther_notInACircle", inWorld(async (world) => {
+test("withLockNames_inAnyOrder_waitForEachOther_notInACircle", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  const first = withLocks(rtm, WISH, () => "first");
-  const second = withLocks(rtm, { ...WISH, lockNames: ["b", "a"] }, () => "second");
+  const first = rtm.lock.withLock(WISH, () => "first");
+  const second = rtm.lock.withLock({ ...WISH, lockNames: ["b", "a"] }, () => "second");
   const single = rtm.lock.withLock({ channel: "c", lockName: "b" }, () => "single");
   await turn();
   await world.last.reply(world.last.expect("acquireLock", { lockNames: ["a", "b"] }), reply(7, 8));
@@ -79,9 +78,9 @@ test("acquireLock_ofSeveral_isOneGrant_whichReleaseLockTakes", inWorld(async (wo
   assert.equal(await next, "next");
 }));
 
-test("withLocks_whenOneHasEndedBeforeTheReply_releasesTheOthers", inWorld(async (world) => {
+test("withLockNames_whenOneHasEndedBeforeTheReply_releasesTheOthers", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  const lost = assert.rejects(withLocks(rtm, WISH, () => assert.fail("ran")), { name: "RtmError", detail: { cause: "LOST" } });
+  const lost = assert.rejects(rtm.lock.withLock(WISH, () => assert.fail("ran")), { name: "RtmError", detail: { cause: "LOST" } });
   await turn();
   const request = world.last.expect("acquireLock");
   await world.last.lockLost("REVOKED", 7, { channel: "c", channelType: "MESSAGE", lockName: "a" });
@@ -90,11 +89,11 @@ test("withLocks_whenOneHasEndedBeforeTheReply_releasesTheOthers", inWorld(async 
   await lost;
 }));
 
-test("withLocks_whenOneIsLost_abortsReleasesTheOthersAndRejects", inWorld(async (world) => {
+test("withLockNames_whenOneIsLost_abortsReleasesTheOthersAndRejects", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   let signal;
   let finish;
-  const result = withLocks(rtm, WISH, (all) => {
+  const result = rtm.lock.withLock(WISH, (all) => {
     ({ signal } = all);
     return new Promise((resolve) => (finish = resolve));
   });
@@ -108,10 +107,10 @@ test("withLocks_whenOneIsLost_abortsReleasesTheOthersAndRejects", inWorld(async 
   await lost;
 }));
 
-test("withLocks_aborted_cancelsTheWaitForAll", inWorld(async (world) => {
+test("withLockNames_aborted_cancelsTheWaitForAll", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   const leaving = new AbortController();
-  const aborted = assert.rejects(withLocks(rtm, { ...WISH, signal: leaving.signal }, () => assert.fail("ran")), { name: "AbortError" });
+  const aborted = assert.rejects(rtm.lock.withLock({ ...WISH, signal: leaving.signal }, () => assert.fail("ran")), { name: "AbortError" });
   await turn();
   const request = world.last.expect("acquireLock");
   leaving.abort();
@@ -126,15 +125,15 @@ test("cancelAcquire_ofOneLock_endsTheCallThatWaitsInThePage", inWorld(async (wor
   rtm.lock.withLock({ channel: "c", lockName: "b" }, () => new Promise(() => {}));
   await turn();
   await world.last.grant(world.last.expect("acquireLock"), 7);
-  const cancelled = assert.rejects(withLocks(rtm, WISH, () => assert.fail("ran")), { detail: { cause: "CANCELLED" } });
+  const cancelled = assert.rejects(rtm.lock.withLock(WISH, () => assert.fail("ran")), { detail: { cause: "CANCELLED" } });
   await turn();
   rtm.lock.cancelAcquire({ channel: "c", lockName: "b" });
   await cancelled;
 }));
 
-test("withLocks_whenThePageBeforeLeftSome_releasesThemAndAcquiresAnew", inWorld(async (world) => {
+test("withLockNames_whenThePageBeforeLeftSome_releasesThemAndAcquiresAnew", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  const result = withLocks(rtm, WISH, () => "done");
+  const result = rtm.lock.withLock(WISH, () => "done");
   await turn();
   await world.last.refuse(world.last.expect("acquireLock"), -14007, { detail: { cause: "PARTLY_OWNED" } });
   world.last.expect("releaseLock", { lockName: "a" });
@@ -153,16 +152,16 @@ async function reloadedWhileWaiting(world) {
   await page.loggedIn();
   const rtm = (await page.reload()).client();
   const login = rtm.login();
-  const place = { channel: "c", channelType: "MESSAGE", requestId: 2, position: 2 };
+  const place = { channel: "c", channelType: "MESSAGE", requestId: 2, position: 2, mode: "exclusive" };
   await world.last.comeBack({ waiting: [{ ...place, lockName: "a" }, { ...place, lockName: "b" }] });
   await login;
   return rtm;
 }
 
-test("withLocks_afterAReload_takesTheOldPlaceInTheQueues", inWorld(async (world) => {
+test("withLockNames_afterAReload_takesTheOldPlaceInTheQueues", inWorld(async (world) => {
   const rtm = await reloadedWhileWaiting(world);
   world.last.expectNothing();
-  const result = withLocks(rtm, WISH, () => "done");
+  const result = rtm.lock.withLock(WISH, () => "done");
   await turn();
   await world.last.reply(world.last.expect("acquireLock", { id: 2, lockNames: ["a", "b"] }), reply(7, 8));
   await expectReleases(world.last, 7, 8);
@@ -189,8 +188,8 @@ test("locksGrantedAfterAReload_whichNobodyAsksFor_areReleased", inWorld(async (w
   await expectReleases(world.last, 7, 8);
 }));
 
-test("withLocks_withATextForAList_isRefused", inWorld(async (world) => {
+test("withLockNames_withATextForAList_isRefused", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
-  await assert.rejects(withLocks(rtm, { ...WISH, lockNames: "seat-12" }, () => "ran"), /not a list: seat-12/);
+  await assert.rejects(rtm.lock.withLock({ ...WISH, lockNames: "seat-12" }, () => "ran"), /not a list: seat-12/);
   world.last.expectNothing();
 }));

@@ -62,20 +62,6 @@ test("takeOver_beforeItsAcquireHasArrived_isTriedAgain", whileWaiting(async ({ w
   service.expect("changeWait", { takeOver: TERMS });
 }));
 
-const EARLIER = { anEarlierRelease: [-10014, { operation: "RTMOperation" }], anUpgrade: [-14009, busy("UPGRADING")] };
-for (const [name, refusal] of Object.entries(EARLIER))
-  test(`takeOver_at_${name}_cancelsAndAsksAnew_once`, whileWaiting(async ({ service, kept, seen, wait }) => {
-    kept.takeOver(TERMS);
-    await service.refuse(service.expect("changeWait"), ...refusal);
-    service.expect("cancelAcquire", { acquireId: wait.id });
-    await service.refuse(wait, -14007, busy("CANCELLED"));
-    const takingOver = service.expect("acquireLock", { takeOver: TERMS });
-    kept.takeOver(TERMS);
-    await service.grant(takingOver, 8);
-    service.expectNothing();
-    assert.deepEqual(seen, [8]);
-  }));
-
 test("takeOver_beforeTheLogin_goesWithTheAcquire_whichWaitsPlainlyAfterARefusal", inWorld(async (world) => {
   const seen = [];
   (await world.page()).client().lock.keepLock(LOCK, (_, reason) => seen.push(reason.errorCode)).takeOver();

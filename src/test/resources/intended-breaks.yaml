@@ -48,6 +48,16 @@
     - StatedOrAny is missing from the types of rtm-locks
 
 - check: sdk
+  step: "`rtm-locks/several` is gone"
+  differences:
+    - rtm-locks/several is no longer an entry point
+
+- check: sdk
+  step: "`useLock` returns no `reason`"
+  differences:
+    - "*LockState.reason is missing"
+
+- check: sdk
   step: remove `closedLost`
   differences:
     - BarTextName has changed from *

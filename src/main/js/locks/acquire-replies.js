@@ -5,7 +5,7 @@
  * @format
  */
 import { readReleases } from "../base/arguments.js";
-import { BUSY, LockLostError, refusal } from "../base/errors.js";
+import { BUSY, FAILED, LockLostError, refusal } from "../base/errors.js";
 import { lockRefOf, modeOf, repliesIn } from "../base/lock-ref.js";
 import { abort } from "../base/promises.js";
 import { keepsReservation } from "./claim.js";
@@ -16,6 +16,9 @@ import { askingSignal } from "./grants.js";
 /** @import { Claim } from "./claim.js" */
 
 /** @typedef {Grant & { locks?: Grant[] }} JointGrant has `locks` if `lockNames` was given */
+
+/** A node that does not state the mode of a grant does not say when it ends either. */
+const NODE_TOO_OLD = "this node is too old for this SDK: upgrade the service to 1.4.0 or later";
 
 /** The grant of each single lock. @param {JointGrant} grant */
 export const grantsIn = (grant) => grant.locks ?? [grant];
@@ -75,8 +78,8 @@ export function createAcquireReplies(
    * @param {Request} request
    */
   function objectionTo(lock, request) {
-    const isOtherMode = lock.mode && lock.mode !== modeOf(request.fields);
-    if (isOtherMode) {
+    if (!lock.mode) return refusal("acquireLock", FAILED, NODE_TOO_OLD);
+    if (lock.mode !== modeOf(request.fields)) {
       const reason = `the previous page was waiting in "${lock.mode}" mode: try again`;
       return refusal("acquireLock", BUSY, reason, "OTHER_MODE");
     }

@@ -7,14 +7,13 @@
  * | phase   | what differs from `sent`            | step                                          |
  * | ------- | ----------------------------------- | --------------------------------------------- |
  * | ASKING  | the take-over                       | `CHANGE_WAIT`: it keeps its place in line     |
- * | ASKING  | the take-over, at an older service  | `CANCEL`, after which the claim asks again    |
  * | HOLDING | the time limits or the note         | `CHANGE_TERMS`                                |
  * @format
  */
 import { termsOf, timeLimitsOf } from "./claim-options.js";
 import { isActive, isAsking, isHolding } from "./claim.js";
 import { isQuiet, specialClaimsOf } from "./lock-table.js";
-import { isEarlierRelease, mayChangeLater } from "./refusals.js";
+import { mayChangeLater } from "./refusals.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
 /** @import { RtmError, TakeOver } from "../rtm-locks.js" */
 /** @import { AskingClaim, Claim, HoldingClaim } from "./claim.js" */
@@ -55,24 +54,9 @@ function changeTerms(claim) {
   return { type: "CHANGE_TERMS", claim, change: claim.pendingChange, renew };
 }
 
-/**
- * An older service counts each `changeWait` as a malformed frame. A new acquire costs the place in
- * the queue, so it is sent only to add or remove a take-over, and not for other options of one.
- * @param {AskingClaim} claim
- * @returns {Step | undefined}
- */
-function replaceWait(claim) {
-  claim.state.sent.takeOver = claim.takeOver;
-  const addsOrRemovesTakeOver = Boolean(claim.takeOver) !== Boolean(claim.state.originalTakeOver);
-  if (!addsOrRemovesTakeOver) return undefined;
-  claim.state.wait = "CANCELLING";
-  return { type: "CANCEL", claim };
-}
-
-/** @param {AskingClaim | HoldingClaim} claim @returns {Step | undefined} */
+/** @param {AskingClaim | HoldingClaim} claim @returns {Step} */
 export function beginChange(claim) {
   if (isHolding(claim)) return changeTerms(claim);
-  if (claim.lacksChangeWait) return replaceWait(claim);
   claim.pendingChange = { takeOver: claim.takeOver };
   return { type: "CHANGE_WAIT", claim, change: claim.pendingChange };
 }
@@ -100,11 +84,6 @@ export function endChange(claim, change, error) {
  * @returns {RtmError | undefined} the error, if the app still wants what was refused
  */
 function onWaitUnchanged(claim, refused, error) {
-  const canAskAgain = isEarlierRelease(error) && !refused?.own;
-  if (canAskAgain) {
-    claim.lacksChangeWait = true;
-    return undefined;
-  }
   if (!isAsking(claim) || claim.takeOver !== refused) return undefined;
   claim.takeOver = claim.state.sent.takeOver;
   return error;

@@ -85,7 +85,6 @@ import { coalescingKeyOf } from "./claim-options.js";
  * @property {boolean} [mustStop] the service has ended its grant in a way that forbids a retry
  * @property {boolean} [isBorrowing] it uses the grant of `keepLock` or a handle, or is about to
  * @property {boolean} [isYielding] it has stopped sharing the lock, to let other clients go first
- * @property {boolean} [lacksChangeWait] the service is too old to change its wait
  * @property {boolean} [hasReleased] it has released those of its locks that the session already
  *   owned, in order to ask for all of them together
  */

@@ -2,10 +2,9 @@
 /**
  * Detects acquires that cross a release, which means that the two may take effect in either order.
  *
- * A release has an `acquireId`, so that it does not affect later acquires. Older versions of the
- * service ignore that field, so with them a retried release can end a later grant. An acquire that
- * crosses a release of its lock therefore never becomes a grant for the app, and the lock that it
- * got is released.
+ * A release has an `acquireId`, so that it does not affect later acquires. Any other acquire that
+ * crosses a release of its lock never becomes a grant for the app, and the lock that it got is
+ * released.
  *
  * lock-order.js repeats a release that has overtaken a refused acquire. That does not help if the
  * release names the token of an older grant, or is answered before the acquire is refused. The
@@ -41,9 +40,10 @@ export function createCrossings(requests) {
    */
   function markCrossing(lock, release, isCrossing) {
     for (const acquire of pendingAcquiresOf(lock).filter(isCrossing)) {
-      const isGuarded = acquire.id > (release.fields.acquireId ?? Infinity);
+      const isLater = acquire.id > (release.fields.acquireId ?? Infinity);
+      if (isLater) continue;
       acquire.crossed ??= [];
-      acquire.crossed.push({ key: keyOf(lock), token: lock.fencingToken ?? Infinity, isGuarded });
+      acquire.crossed.push({ key: keyOf(lock), token: lock.fencingToken ?? Infinity });
     }
   }
 
@@ -93,11 +93,9 @@ export function createCrossings(requests) {
     crosses(lock, acquire) {
       const isBeingReleased = pendingReleasesOf(lock).some(({ fields }) => !fields.to);
 
-      // A service that states the mode of a grant also respects `acquireId`.
-      const respectsGuards = !!lock.mode;
-      const mayBeReleased = (acquire.crossed ?? [])
-        .filter(({ key, token }) => key === keyOf(lock) && token >= lock.fencingToken)
-        .some(({ isGuarded }) => !isGuarded || !respectsGuards);
+      const mayBeReleased = (acquire.crossed ?? []).some(
+        ({ key, token }) => key === keyOf(lock) && token >= lock.fencingToken,
+      );
 
       const postponementsAtRelease = acquire.releasedAfter?.get(keyOf(lock)) ?? Infinity;
       const wasRetriedAfterRelease = acquire.postponements > postponementsAtRelease;

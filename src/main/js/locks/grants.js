@@ -72,7 +72,6 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {number} awayUntil when the reconnect window after a node's shutdown ends, or 0; the service keeps the lock until then
  * @property {number} onlineAt when the latest query was sent to which the shard replied that the ttl is not running
  * @property {boolean} hasDeadline
- * @property {boolean} isStated whether the service reports the grant's latest end; earlier releases do not
  * @property {boolean} isUnproven the shard is being asked to confirm the grant before the app gets it
  * @property {boolean} isDoubted the shard has not confirmed the grant since the session was resumed
  * @property {AskedTicket} [firstTicket] if the acquire has asked for one
@@ -136,8 +135,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
    * An unanswered acquire with `maxHoldSeconds` may end the grant too. If the owner acquires its lock again with a shorter limit, the
    * service applies that limit before the client gets the reply.
    */
-  const latestEndOf = (/** @type {Grant} */ { lock, isStated }) => {
-    if (!isStated) return Infinity;
+  const latestEndOf = (/** @type {Grant} */ { lock }) => {
     const caps = acquiresOf(lock).map(({ sentAt = Infinity, fields }) => boundOf(sentAt, 1000 * (fields.maxHoldSeconds ?? Infinity)));
     return Math.min(ends.endsAt(lock), ...caps);
   };
@@ -231,19 +229,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     watchAnew(locks);
   };
 
-  /**
-   * Sets `isStated` on the grants whose time limits the service reports. Older releases of the service do not report them, and are
-   * recognized by the missing `mode`. Each reply is checked, because the service may be upgraded while a grant is held.
-   */
-  const noteStated = (/** @type {StatedGrant[]} */ locks) => {
-    for (const lock of locks) {
-      const grant = get(lock);
-      if (grant && lock.mode) grant.isStated = true;
-    }
-  };
-
   const askIfVague = (/** @type {StatedGrant} */ lock) => {
-    if (get(lock)?.isStated && ends.isVague(lock)) askShard(lockRefOf(lock), ends.learnedAt(lock)).catch(ignore);
+    if (get(lock) && ends.isVague(lock)) askShard(lockRefOf(lock), ends.learnedAt(lock)).catch(ignore);
   };
 
   /**
@@ -267,12 +254,11 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (known) end(known, { cause: "REPLACED" });
     const base = unsubscribed.has(channelKeyOf(lock)) ? -Infinity : baseOf(sentAt);
     const validMs = reply.ttl * VALID_MS_PER_SECOND;
-    const isStated = !!reply.mode;
-    const isUnproven = base < earliestBase(validMs) || (isStated && ends.isVague(reply));
+    const isUnproven = base < earliestBase(validMs) || ends.isVague(reply);
     const controller = new AbortController();
     const times = { validMs, base, receivedAt: now(), awayUntil: 0, onlineAt: 0 };
     const hasDeadline = reply.renewable === false;
-    return { lock, ...times, hasDeadline, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
+    return { lock, ...times, hasDeadline, isUnproven, isDoubted: false, controller, listeners: new Set() };
   };
 
   /** Ends the lock's grant, unless its fencing token is higher than the given one. @param {GrantRef} lock @param {Ending} ending */
@@ -293,7 +279,6 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     get,
     lose,
     isHolding: () => held.size > 0,
-    isAnyStated: () => [...held.values()].some(({ isStated }) => isStated),
     check,
     confirm,
 
@@ -323,7 +308,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      */
     endOf(lock) {
       const grant = get(lock);
-      return grant?.isStated && ends.endsAt(lock) < Infinity ? { at: ends.endsAt(lock), ...reasonOf(grant) } : undefined;
+      return grant && ends.endsAt(lock) < Infinity ? { at: ends.endsAt(lock), ...reasonOf(grant) } : undefined;
     },
 
     /** @param {GrantRef & Ending} event `LOCK_LOST` */
@@ -347,7 +332,6 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      * @param {number} sentAt when the acquire was sent, or 0 (the time of this page's load) if an earlier page of the tab sent it
      */
     onAcquired(locks, sentAt) {
-      noteStated(locks);
       for (const lock of locks) ends.learn(lock, sentAt && sentAt + VALID_PART * lock.waitedMs, sentAt);
       locks.forEach(askIfVague);
       watchAnew(locks);
@@ -437,7 +421,6 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       }
       latestProof = sentAt;
       for (const grant of held.values()) grant.isDoubted = true;
-      noteStated(locks);
       confirm(locks, sentAt);
     },
 

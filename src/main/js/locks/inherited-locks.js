@@ -162,15 +162,14 @@ export function createInheritedLocks({ requests, releaseUnclaimed, onUnclaimed }
       for (const key of keys) {
         const wait = unclaimed.get(key);
         if (!isWait(wait)) continue;
-        // Older nodes report neither `mode` nor `takeOver`.
         const { requestId: id, mode, takeOver } = wait;
-        const isSame = `${takeWait(id)}` === `${keys}` && fields.retry && (!mode || mode === modeOf(fields));
+        const isSame = `${takeWait(id)}` === `${keys}` && fields.retry && mode === modeOf(fields);
         if (!isSame) {
           giveUp(wait);
           continue;
         }
         waits.delete(id);
-        if (mode && (takeOver || fields.takeOver)) changeWait(wait, fields.takeOver);
+        if (takeOver || fields.takeOver) changeWait(wait, fields.takeOver);
         return { id, sends: 1, sentAt: 0 };
       }
       return undefined;

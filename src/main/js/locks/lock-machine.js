@@ -489,7 +489,6 @@ export function createLockMachine(claimsBeforeRemoval) {
       for (const each of served) {
         each.lastToken = grant.fencingToken ?? Infinity;
         each.takeOver = undefined;
-        each.lacksChangeWait = false;
         each.mayMissNews = false;
         enter(each, { phase: "HOLDING", sent, isFinal });
         if (each !== claim) dueSteps.push({ type: "JOIN", claim: each, grant });
@@ -514,7 +513,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       }
       if (error.errorCode === NO_SUCH_LOCK) claim.mayMissNews = false;
       const isOwnCancellation = wait === "CANCELLING" && causeOf(error) === "CANCELLED";
-      if (isOwnCancellation) return isList(claim) ? queueLast(claim) : queue(claim);
+      if (isOwnCancellation) return queueLast(claim);
 
       // A take-over that was added with `changeWait` ends with that wait, so the next acquire must
       // not repeat it.

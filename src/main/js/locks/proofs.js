@@ -47,8 +47,8 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
   };
 
   /**
-   * Asks for a ticket right behind an acquire. The node holds the request back until it has answered the acquire. A node up to 1.2.0
-   * refuses it at once if the acquire has to wait. If the acquire itself is held back, the ticket is requested only after the grant.
+   * Asks for a ticket right behind an acquire. The node holds the request back until it has answered the acquire. If the acquire itself is
+   * held back, the ticket is requested only after the grant.
    * @param {Request} acquire
    * @returns {FirstTicket}
    */

@@ -7,13 +7,6 @@ import { NOT_LOGGED_IN, UNDECIDED, WAITS_ALREADY, causeOf, isNotWaiting } from "
 /** @import { RtmError, TakeOver } from "../rtm-locks.js" */
 
 /**
- * Whether the service is too old for the request. It calls an unknown operation "RTMOperation".
- * @param {RtmError} error
- */
-export const isEarlierRelease = (error) =>
-  error.operation === "RTMOperation" || causeOf(error) === "UPGRADING";
-
-/**
  * Whether only the take-over of an acquire was refused, so that the claim may still get the lock as
  * an ordinary waiter.
  * @param {TakeOver | undefined} takeOver
@@ -21,7 +14,7 @@ export const isEarlierRelease = (error) =>
  */
 export function isTakeOverRefused(takeOver, error) {
   if (!takeOver) return false;
-  if (takeOver.own && ["BUSY", "UPGRADING"].includes(causeOf(error))) return true;
+  if (takeOver.own && causeOf(error) === "BUSY") return true;
   return !error.retryable && ![WAITS_ALREADY, NOT_LOGGED_IN].includes(error.errorCode);
 }
 

@@ -2,11 +2,11 @@
 /**
  * Sends a client's first requests right behind its login, which saves a round trip.
  *
- * If the reply is lost, the next login resumes the session with the same session key. But the client may fail to log in at all, and an
- * older node ignores the key. A request therefore leaves early only if its effects end with the session. Any other request waits for the
- * reply, and so do all later ones, to keep their order.
+ * If the reply is lost, the next login resumes the session with the same session key. But the client may fail to log in at all. A request
+ * therefore leaves early only if its effects end with the session. Any other request waits for the reply, and so do all later ones, to keep
+ * their order.
  *
- * For the same reasons, a client that gives up on the reply leaves the session as a page does before a reload. Like the reloaded page, it
+ * For the same reason, a client that gives up on the reply leaves the session as a page does before a reload. Like the reloaded page, it
  * then asks again with new ids, because the service may have released a lock and still remember the reply that granted it.
  * @format
  */

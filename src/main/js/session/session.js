@@ -164,7 +164,7 @@ export function createSession(options, emit) {
     onHidden() {
       requests.flush();
       // Close the connection first, so that no releases are sent: the next page may want these locks.
-      if (!connection.isOff()) connection.leave(grants.isAnyStated());
+      if (!connection.isOff()) connection.leave(grants.isHolding());
       lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN"));
     },
     onBack() {

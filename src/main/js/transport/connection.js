@@ -431,16 +431,15 @@ export function createConnection(options, hooks) {
      * Tells the service that the page is leaving, normally by closing the socket with `PAGE_LEFT`. There may be no open socket, for example
      * because Firefox closes it before `pagehide`. In that case a beacon, which outlives the page, resumes the session over HTTP and closes
      * it with `PAGE_LEFT`.
-     * @param {boolean} mayResume whether the beacon is safe to send. It is safe if the service is recent enough to refuse this login once
-     *   the next page has logged in.
+     * @param {boolean} hasLocks only an owner sends the beacon
      */
-    leave(mayResume) {
+    leave(hasLocks) {
       // A beacon is needed if the socket has closed, or the client is still connecting (`timer` is set). A frozen page has no timer and
       // sends none, because its session may already belong to another page.
       const isUnheard = isLoggedIn() ? socket?.readyState !== OPEN : !!timer;
       // Send the beacon first. Firefox may abort this script when it ends the page's process, and closing a socket that
       // is still connecting is slow.
-      if (isUnheard && mayResume)
+      if (isUnheard && hasLocks)
         globalThis.navigator?.sendBeacon?.(toHttp(history.latestUrl), toForm(`{"received":0,"close":${PAGE_LEFT}}\n${loginText()}`));
       stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
     },

@@ -9,7 +9,6 @@
  * | a streamed response does not begin | assumes that a proxy buffers it, and asks for a response that ends after its first frames |
  * | `send` | sends the frames in one request; frames that are sent meanwhile go into the next one |
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
- * | a node refuses a form | assumes an older node, and sends this request and all later ones as plain text |
  * | the first request fails, and none to this URL has succeeded | toggles cookies for the next socket, because a proxy may need them |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
@@ -24,7 +23,6 @@ import { toForm } from "./http-form.js";
 /** @import { Runtime, Socket, Timer } from "../base/internal.js" */
 
 const CLOSED = 3;
-const BAD_REQUEST = 400;
 const REQUEST_TOO_LARGE = 413;
 const NO_NODE = "the response is not from a node";
 
@@ -46,8 +44,8 @@ const PONG_HEARTBEATS = 1.25;
 
 /** The script of the worker. The page posts a message whenever it has sent something itself, which postpones the next pong. */
 const WORKER = `let timer;
-onmessage = ({ data: [url, text, isForm, options, ms] }) => {
-  const body = isForm ? new URLSearchParams(text) : text;
+onmessage = ({ data: [url, form, options, ms] }) => {
+  const body = new URLSearchParams(form);
   clearInterval(timer);
   timer = setInterval(() => fetch(url, { ...options, body }).catch(() => {}), ms);
 };`;
@@ -59,8 +57,7 @@ let isBuffered = false;
 
 /**
  * For each URL, whether to send cookies with cross-origin requests, as a WebSocket does. A proxy may need them. But with cookies, a browser
- * rejects any response that has `Access-Control-Allow-Origin: *`. Earlier releases of the service send that header, and so does a node that
- * tells a page that it may not connect.
+ * rejects any response that has `Access-Control-Allow-Origin: *`. A node sends that header when it tells a page that it may not connect.
  * @type {Map<string, { withCookies: boolean, isCertain: boolean }>}
  */
 export const cookieUse = new Map();
@@ -69,7 +66,7 @@ export const cookieUse = new Map();
 export const postOptions = (withCookies) => ({ method: "POST", ...(withCookies && { credentials: "include" }) });
 
 /**
- * @param {{ url: string, body: () => string | URLSearchParams, options: RequestInit, heartbeatMs: number }} pong
+ * @param {{ url: string, body: () => URLSearchParams, options: RequestInit, heartbeatMs: number }} pong
  * @returns {{ postpone: () => void, stop: () => void } | undefined} nothing outside a page, or if the page's policy forbids workers
  */
 const startPongs = ({ url, body, options, heartbeatMs }) => {
@@ -77,7 +74,7 @@ const startPongs = ({ url, body, options, heartbeatMs }) => {
   if (!document) return undefined;
   try {
     const worker = new Worker((workerUrl ??= URL.createObjectURL(new Blob([WORKER], { type: "text/javascript" }))));
-    const postpone = () => worker.postMessage([url, `${body()}`, typeof body() !== "string", options, PONG_HEARTBEATS * heartbeatMs]);
+    const postpone = () => worker.postMessage([url, `${body()}`, options, PONG_HEARTBEATS * heartbeatMs]);
     postpone();
     return { postpone, stop: () => worker.terminate() };
   } catch {
@@ -129,7 +126,6 @@ export const createHttpSocket = (url) => {
   const controllers = new WeakMap();
   let isTerminated = false;
   let isPausing = false;
-  let sendsForms = true;
   let lateMs = BEGINS_WITHIN_MS;
   let pollsUntil = 0;
   /** @type {Timer} */
@@ -139,8 +135,6 @@ export const createHttpSocket = (url) => {
 
   const bodyOf = (/** @type {object} */ fields, frames = /** @type {string[]} */ ([])) =>
     [JSON.stringify({ connectionId, ...fields }), ...frames].join("\n");
-
-  const encode = (/** @type {string} */ lines) => (sendsForms ? toForm(lines) : lines);
 
   /**
    * Lets `terminate` abort a request during this step.
@@ -157,17 +151,12 @@ export const createHttpSocket = (url) => {
 
   const readFrames = (/** @type {Response} */ response) => abortable(controllers.get(response), readLines(response, onLine));
 
-  /** @returns {Promise<Response>} */
   const post = async (/** @type {string} */ lines, options = {}) => {
-    const body = encode(lines);
+    const body = toForm(lines);
     const controller = new AbortController();
     const signal = isInNode ? controller.signal : undefined;
     const response = await abortable(controller, fetch(toHttp(url), { ...postOptions(withCookies), body, signal, ...options }));
     controllers.set(response, controller);
-    if (response.status === BAD_REQUEST && body !== lines) {
-      sendsForms = false;
-      return post(lines, options);
-    }
     if (!response.ok) end(response.status === REQUEST_TOO_LARGE ? TOO_LARGE : BROKEN, `HTTP status ${response.status}`);
     return response;
   };
@@ -195,7 +184,7 @@ export const createHttpSocket = (url) => {
   const tellCloseCode = () => {
     const body = bodyOf({ sent, close: closeCode }, outgoing);
     const { navigator } = globalThis;
-    navigator?.sendBeacon?.(toHttp(url), encode(body));
+    navigator?.sendBeacon?.(toHttp(url), toForm(body));
     post(body, { keepalive: true }).catch(ignore);
   };
 
@@ -206,7 +195,7 @@ export const createHttpSocket = (url) => {
     else if (socket.readyState < CLOSED) {
       received++;
       const { heartbeatMs } = line;
-      const body = () => encode(bodyOf({ pong: true }));
+      const body = () => toForm(bodyOf({ pong: true }));
       if (heartbeatMs) pongs ??= startPongs({ url: toHttp(url), body, options: postOptions(withCookies), heartbeatMs });
       // Deliver the frame even if the service closes the connection in the same response. Its last frames say why, and
       // for how long the locks are kept.

@@ -75,7 +75,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [wasForbidden]
  * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]
- * @property {{ key: string, token: number, isGuarded: boolean }[]} [crossed] for an acquire: the releases that may have ended its grant,
+ * @property {{ key: string, token: number }[]} [crossed] for an acquire: the releases that may have ended its grant,
  *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
  * @property {Map<string, number>} [releasedAfter] for an acquire, by lock: how many `postponements` it had when a later release ended,
  *   not counting one whose retry was still to come

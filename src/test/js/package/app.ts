@@ -5,7 +5,6 @@ import { documentAt, lockHandle, type LockHandle } from "rtm-locks/handle";
 import { HttpSocket } from "rtm-locks/http";
 import { useLock } from "rtm-locks/react";
 import { RtmError as BackendError, VerificationError, createBackend } from "rtm-locks/server";
-import { withLocks } from "rtm-locks/several";
 import { LockService } from "rtm-locks/testing";
 
 export async function save(url: string, write: (grant: Grant) => Promise<void>): Promise<void> {
@@ -35,7 +34,7 @@ export const isLost = async (): Promise<boolean> => {
 };
 
 export const tokensOf = (rtm: RTM): Promise<number[]> =>
-  withLocks(rtm, { channel: "room", lockNames: ["a", "b"] }, ({ locks }) => locks.map(({ fencingToken }) => fencingToken));
+  rtm.lock.withLock({ channel: "room", lockNames: ["a", "b"] }, ({ locks }) => locks.map(({ fencingToken }) => fencingToken));
 
 export const overHttp = () => new RTM({ userId: "alice", WebSocket: HttpSocket });
 

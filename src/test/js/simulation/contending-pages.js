@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Two or three pages take a few locks in every way at once, with random options, aborts and callbacks that call the client again. Their
- * service refuses requests at random, and may act like an earlier release. There is no oracle: the run is for comparing traces.
+ * service refuses requests at random. There is no oracle: the run is for comparing traces.
  * @format
  */
 import { TabStorage } from "../support/page.js";
@@ -306,7 +306,6 @@ export class ContendingPages extends SeededRun {
     this.refusalChance = this.pick([0, 0.03, 0.15]);
     this.delayMs = this.pick([1, 30, 400]);
     this.hasLateTimers = this.chance(0.2);
-    this.isEarlierRelease = this.chance(0.2);
     // Each run leaves some actions out, so that the others meet more often.
     const weights = Object.entries(WEIGHTS).filter(([name]) => name === "followUp" || this.chance(0.6));
     this.actions = weights.flatMap(([name, weight]) => Array(weight).fill(name));

@@ -289,10 +289,10 @@ export class App {
   }
 
   withLock() {
-    const { rtm, page } = this;
+    const { rtm } = this;
     const wish = this.#wish(this.draw.lockOrLocks());
     const work = (grant) => this.#work(grant, { ...wish, mayJoin: !wish.lockNames });
-    this.call(describe("withLock", wish), () => (wish.lockNames ? page.RTM.withLocks(rtm, wish, work) : rtm.lock.withLock(wish, work)));
+    this.call(describe("withLock", wish), () => rtm.lock.withLock(wish, work));
   }
 
   /** A few equal calls at the same moment, as a list of components makes them. */

@@ -14,7 +14,7 @@ const GLOBALS = [
   "sessionStorage", "localStorage", "console", "fetch", "WebSocket", "queueMicrotask", "crypto", ...Object.keys(QUICK_TEXT),
 ];
 /** The modules that an app imports. */
-const ENTRIES = ["rtm-locks.js", "handle.js", "several.js", "using.js", "hooks/lock-stores.js", "http.js"];
+const ENTRIES = ["rtm-locks.js", "handle.js", "using.js", "hooks/lock-stores.js", "http.js"];
 const MATH = Object.fromEntries(Object.getOwnPropertyNames(Math).map((name) => [name, Math[name]]));
 /** Quicker than Node's own, and an error in the task is an unhandled rejection, which fails the run. */
 const queueMicrotask = (task) => void Promise.resolve().then(task);

@@ -23,15 +23,11 @@ const REFUSALS = {
 /** @param {import("./contending-pages.js").ContendingPages} world */
 function refusalOf(world, { id, op, takeOver }) {
   const failure = { id, error: true, reason: "refused by chance", operation: op };
-  if (op === "changeWait" && world.isEarlierRelease) return { ...failure, errorCode: -10014, operation: "RTMOperation" };
   const isRare = op === "changeWait" || takeOver;
   if (!REFUSALS[op] || !world.chance(world.refusalChance * (isRare ? 3 : 1))) return undefined;
   const [errorCode, cause] = world.pick(REFUSALS[op]);
   return { ...failure, errorCode, detail: cause && { cause } };
 }
-
-/** An earlier release states neither the mode of a grant or wait, nor when a grant ends. */
-const asEarlierRelease = (frame) => JSON.stringify(frame, (key, value) => (["mode", "endsInMs"].includes(key) ? undefined : value));
 
 /**
  * @param {import("./contending-pages.js").ContendingPages} world
@@ -91,7 +87,6 @@ export function unreliableSocketClass(world, isPageGone) {
     inner.onmessage = ({ data }) => {
       const frame = JSON.parse(data);
       if (muted.has(frame.id)) return;
-      if (world.isEarlierRelease) return deliver(asEarlierRelease(frame));
       const isGrantInOtherMode = "waitedMs" in frame && world.chance(world.refusalChance / 10);
       deliver(isGrantInOtherMode ? JSON.stringify({ ...frame, mode: frame.mode === "shared" ? "exclusive" : "shared" }) : data);
     };

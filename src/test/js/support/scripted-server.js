@@ -105,8 +105,9 @@ export class Connection {
 /** The lock most tests are about. */
 export const LOCK = { channel: "c", channelType: "MESSAGE", lockName: "l" };
 
-export function granted({ id, channel, channelType = "MESSAGE", lockName }, fencingToken, more = {}) {
-  return { id, errorCode: 0, timestamp: 1, channel, channelType, lockName, owner: "alice", ttl: 30, fencingToken, waitedMs: 0, ...more };
+export function granted({ id, channel, channelType = "MESSAGE", lockName, mode = "exclusive" }, fencingToken, more = {}) {
+  const lock = { channel, channelType, lockName };
+  return { id, errorCode: 0, timestamp: 1, ...lock, owner: "alice", mode, ttl: 30, fencingToken, waitedMs: 0, ...more };
 }
 
 /** Hands out connections; its `WebSocket` goes into the client's options. */

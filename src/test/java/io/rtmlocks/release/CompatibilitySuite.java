@@ -93,7 +93,7 @@ class CompatibilitySuite {
     void plantedBreaksOfTheSdk_areFound() throws Exception {
         Path sdk = currentSdk();
         plant(sdk.resolve("package.json"), "\"./using\":", "\"./other\":");
-        plant(sdk.resolve("several.js"), "const withLocks", "const other");
+        plant(sdk.resolve("handle.js"), "function lockHandle", "function other");
         plant(sdk.resolve("rtm-locks.d.ts"), "export type KeepOptions", "type KeepOptions");
         plant(sdk.resolve("rtm-locks.d.ts"), "autosave?: boolean;", "added: string;");
         plant(sdk.resolve("rtm-locks.d.ts"), "handOver(userId: Name)", "handOver(userId: string)");
@@ -105,7 +105,7 @@ class CompatibilitySuite {
         assertThat(String.join("\n", sdkBreaks(PackagedJar.PATH, sdk)))
                 .contains(
                         "rtm-locks/using is no longer an entry point",
-                        "withLocks is missing from rtm-locks/several",
+                        "lockHandle is missing from rtm-locks/handle",
                         "KeepOptions is missing from the types of rtm-locks",
                         "HandleOptions.autosave is missing",
                         "HandleOptions.added is newly required",

@@ -95,7 +95,7 @@ class StaticFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"http", "several", "using", "react", "vue", "elements", "testing/index"})
+    @ValueSource(strings = {"http", "using", "react", "vue", "elements", "testing/index"})
     void entryPoint_importsNoFileButTheClientAndTheHandle(String name) throws IOException, InterruptedException {
         assertThat(request("GET", "/sdk/" + name + ".js").body())
                 .contains("export const {")
