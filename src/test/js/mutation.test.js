@@ -152,7 +152,7 @@ const MUTATIONS = [
     aNoticeIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_ENDING")), TRUST, 7],
     aProxyCanEndTheSession: [sending(without("announcesLeave")), TRUST, 3],
     aLossIsIgnored: [receiving(dropping(({ type }) => type === "LOCK_LOST")), "aLossThatIsHeardAborts", 4],
-    theModeIsIgnored: [modesLookAsAsked, "aGrantHasItsMode", 56],
+    theModeIsIgnored: [modesLookAsAsked, "aGrantHasItsMode", 9],
     loginsAreNotCounted: [sending((frame) => (frame.attempt ? { ...frame, attempt: 1 } : frame)), "aSessionHasOnePage"],
     aCopiedTabTakesTheSessionToo: [inBrowser(() => ({ localStorage: new TabStorage() })), "aSessionHasOnePage", 8],
     nothingIsReleased: [sending((frame) => (frame.op === "releaseLock" ? { op: "ping", id: frame.id } : frame)), "nothingIsLeftBehind"],

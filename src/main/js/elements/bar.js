@@ -5,8 +5,7 @@
  * waiter's name and a button, so that their arrival does not move the form.
  * @format
  */
-import { adoptStyles } from "./base-element.js";
-import { create, createButton } from "./dom.js";
+import { adoptStyles, create, createButton } from "./dom.js";
 import { createDraftList } from "./draft-list.js";
 import { ACTIONS } from "./view.js";
 /** @import { DraftListOptions, Offer } from "./draft-list.js" */

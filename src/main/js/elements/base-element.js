@@ -9,25 +9,6 @@ import { TEXT_ATTRIBUTES } from "./texts.js";
 /** `HTMLElement` is missing when the elements are imported on a server. */
 const Base = globalThis.HTMLElement ?? Object;
 
-/** A constructed style sheet works only in the window that made it. @type {WeakMap<Document, Map<string, CSSStyleSheet>>} */
-const sheetsByDocument = new WeakMap();
-
-/**
- * Adds the CSS to a document or shadow root, once. It uses a constructed style sheet, which unlike a `<style>` element needs no exception
- * in a Content Security Policy.
- */
-export function adoptStyles(/** @type {Document | ShadowRoot} */ root, /** @type {string} */ css) {
-  const owner = root.ownerDocument ?? root;
-  // jsdom does not support constructed style sheets, and the document of a closed pop-out has no window.
-  if (!root.adoptedStyleSheets || !owner.defaultView) return;
-  const sheets = sheetsByDocument.get(owner) ?? new Map();
-  sheetsByDocument.set(owner, sheets);
-  const sheet = sheets.get(css) ?? new owner.defaultView.CSSStyleSheet();
-  if (!sheets.has(css)) sheet.replaceSync(css);
-  sheets.set(css, sheet);
-  if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
-}
-
 /** An element restarts when one of these attributes changes. */
 const LOCK_ATTRIBUTES = ["channel", "name", "lock-on-edit", "warn-only"];
 

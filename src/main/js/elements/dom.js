@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Creates the elements of the status bar and of the list of drafts, and reads the text of HTML.
+ * Creates the elements of the status bar and of the list of drafts, adds styles, and reads the text of HTML.
  * @format
  */
 import { kebabCase } from "./texts.js";
@@ -22,6 +22,25 @@ export function createButton(name, onClick) {
   const button = create("button", { type: "button", part: `button ${kebabCase(name)}` });
   button.addEventListener("click", ({ detail }) => detail < 2 && onClick());
   return button;
+}
+
+/** A constructed style sheet works only in the window that made it. @type {WeakMap<Document, Map<string, CSSStyleSheet>>} */
+const sheetsByDocument = new WeakMap();
+
+/**
+ * Adds the CSS to a document or shadow root, once. It uses a constructed style sheet, which unlike a `<style>` element needs no exception
+ * in a Content Security Policy.
+ */
+export function adoptStyles(/** @type {Document | ShadowRoot} */ root, /** @type {string} */ css) {
+  const owner = root.ownerDocument ?? root;
+  // jsdom does not support constructed style sheets, and the document of a closed pop-out has no window.
+  if (!root.adoptedStyleSheets || !owner.defaultView) return;
+  const sheets = sheetsByDocument.get(owner) ?? new Map();
+  sheetsByDocument.set(owner, sheets);
+  const sheet = sheets.get(css) ?? new owner.defaultView.CSSStyleSheet();
+  if (!sheets.has(css)) sheet.replaceSync(css);
+  sheets.set(css, sheet);
+  if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
 }
 
 const BLOCKS = "p, div, br, hr, li, dt, dd, th, td, h1, h2, h3, h4, h5, h6, pre, blockquote, figcaption, summary";

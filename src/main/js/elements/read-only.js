@@ -10,7 +10,7 @@
  * Widgets without an adapter are blocked too: the user's events reach only links, tabs and the app's own buttons.
  */
 import { safely } from "../base/events.js";
-import { adoptStyles } from "./base-element.js";
+import { adoptStyles } from "./dom.js";
 import { controlsOf, fieldsOf, formOf, isChoice, isForm, isGuardedBy, isInside } from "./fields.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Field } from "./fields.js" */
