@@ -178,7 +178,7 @@ const MUTATIONS = [
   }],
   [SavingSimulation, SAVING_SEEDS, {
     aConflictCountsAsStored: [conflictsCountAsSaved, VISIBLE],
-    aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE, -5],
+    aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE, 5],
     aFailureIsNotShown: [errorsAreHidden, VISIBLE, 7],
     aSaveEndsWithItsPage: [inFetch((send) => send({ keepalive: false })), LAST_SAVE],
     aDiscardDoesNothing: [discardDoesNothing, "aDiscardLeavesNothing"],

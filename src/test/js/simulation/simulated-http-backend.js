@@ -99,7 +99,11 @@ export class HttpBackend {
     if (trouble === "down") return response(502);
     if (trouble === "signedOut") return response(401);
     if (trouble === "redirects") return response(200, "<h1>Sign in</h1>", null, true);
-    if (trouble === "redirectsBack") return { ...this.#serve(row, { ...request, method: "GET" }), redirected: true };
+    if (trouble === "redirectsBack") {
+      // A backend may answer a conflict with a redirect to the document, which then has a new version.
+      if (isSave && this.world.chance(0.3)) this.import(row.record.title);
+      return { ...this.#serve(row, { ...request, method: "GET" }), redirected: true };
+    }
     if (trouble === "refuses" && isSave) return response(409, "closed");
     if (trouble === "invalid" && isSave) return response(422, "too long");
     if (trouble === "caches" && !isSave && row.cached) return row.sources.push("a cache"), row.cached;
