@@ -109,8 +109,8 @@ final class MixedCheckout {
 
     private List<TestResult> runNodeTests(List<String> files) throws Exception {
         if (!files.isEmpty()) {
-            // examples.test.js reads its examples from the declarations.
-            runShell("git archive \"$1\" -- 'src/main/js/*.d.ts' | tar x -C \"$0\"");
+            // examples.test.js reads its examples from the declarations. Without several.js, none of them would run.
+            runShell("git archive \"$1\" -- 'src/main/js/*.d.ts' src/main/js/several.js | tar x -C \"$0\"");
         }
         List<TestResult> results = new ArrayList<>();
         for (String file : files) {
