@@ -46,7 +46,8 @@ class BackendRecipesTest {
                 app.resolve("document.js"),
                 JavaExamples.code("src/docs/guides/lock-a-document.md", "js", "// document.js"));
         Files.writeString(
-                app.resolve("daily-report.js"), JavaExamples.code("src/docs/guides/leases.md", "js", "// daily-report.js"));
+                app.resolve("daily-report.js"),
+                JavaExamples.code("src/docs/guides/leases.md", "js", "// daily-report.js"));
         Files.writeString(
                 app.resolve("seats.js"), JavaExamples.code("src/docs/guides/reserve-seats.md", "js", "// seats.js"));
         Files.writeString(
