@@ -203,7 +203,12 @@ function countReads(objects, name) {
   const counter = { reads: 0 };
   for (const object of objects) {
     let value = object[name];
-    Object.defineProperty(object, name, { get: () => (counter.reads++, value), set: (next) => (value = next) });
+    Object.defineProperty(object, name, {
+      get: () => (counter.reads++, value),
+      set(next) {
+        value = next;
+      },
+    });
   }
   return counter;
 }
