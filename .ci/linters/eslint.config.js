@@ -75,7 +75,7 @@ export default [
     },
   },
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
-  { files: ["src/test/**", "src/build/**", "src/examples/{node,next-js,*/server}/**"], languageOptions: { globals: globals.node } },
+  { files: ["src/{test,build,bench}/**", "src/examples/{node,next-js,*/server}/**"], languageOptions: { globals: globals.node } },
   { files: FORMATTED, rules: { "no-nested-ternary": "error" } },
   ...LAYERS.flatMap((parts, level) => parts.flatMap((part) => restrictImports(part, level))),
 ];
