@@ -55,6 +55,12 @@ public final class OperatorView {
             @Nullable LockRef after,
             int entriesMax) {}
 
+    /** An entry of a sorted list. */
+    public interface Listed extends Described {
+        /** The position of a channel has an empty lock name. */
+        LockRef position();
+    }
+
     /**
      * A channel in a list.
      *
@@ -71,7 +77,7 @@ public final class OperatorView {
             long seq,
             long bytes,
             long usedUtcMillis)
-            implements Described {
+            implements Listed {
 
         static ChannelSummary of(Channel channel, ChannelUses uses) {
             int held = 0;
@@ -89,6 +95,11 @@ public final class OperatorView {
                     channel.seq,
                     StateBytes.of(channel),
                     uses.unusedSince(channel));
+        }
+
+        @Override
+        public LockRef position() {
+            return new LockRef(channel, "");
         }
 
         @Override
@@ -113,7 +124,7 @@ public final class OperatorView {
      */
     public record LockSummary(
             ChannelKey channel, LockView lock, String takenBy, boolean isTemporary, String creator, long usedUtcMillis)
-            implements Described {
+            implements Listed {
 
         /** @param nowMillis the monotonic time, null to leave out countdowns */
         static LockSummary of(Lock lock, ChannelUses uses, @Nullable Long nowMillis) {
@@ -125,6 +136,11 @@ public final class OperatorView {
                     lock.isTemporary(),
                     lock.isTemporary() ? "" : lock.creator,
                     uses.unusedSince(lock));
+        }
+
+        @Override
+        public LockRef position() {
+            return new LockRef(channel, lock.lockName());
         }
 
         @Override

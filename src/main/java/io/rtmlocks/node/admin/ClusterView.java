@@ -250,15 +250,30 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         IntPredicate isNeeded = shard -> onlyChannel == null || shard == shardOf(onlyChannel);
         boolean isLoose = filter.getBoolean("loose", false)
                 && !filter.getString("contains").isEmpty();
-        return queries.queryAll(new NodeQuery(kind, filter.put("limit", limit + 1)))
-                .map(replies -> {
-                    Gaps unled = replies.ofShards(isNeeded);
-                    Gaps gaps = isLoose
-                            ? unled.plus(replies.lacking(isNeeded.and(matchedExactly(replies)::contains)))
-                            : unled;
-                    return gaps.addTo(page(replies, name, limit))
-                            .put("shardsWithoutLeader", unled.missingShards().size());
-                });
+        return queryFirstEntries(kind, filter, limit + 1).map(replies -> {
+            Gaps unled = replies.ofShards(isNeeded);
+            Gaps gaps = isLoose ? unled.plus(replies.lacking(isNeeded.and(matchedExactly(replies)::contains))) : unled;
+            return gaps.addTo(page(replies, name, limit))
+                    .put("shardsWithoutLeader", unled.missingShards().size());
+        });
+    }
+
+    /**
+     * Asks each node for the first entries of all its shards together. The entries of a deposed leader do not count, but may have displaced
+     * those of its node's other shards. If there is one, the nodes are therefore asked again, for the first entries of each shard.
+     */
+    private Future<Replies> queryFirstEntries(Kind kind, JsonObject filter, int count) {
+        JsonObject ofEachShard = filter.copy().put("limit", count);
+        return queries.queryAll(new NodeQuery(kind, ofEachShard.copy().put("nodeLimit", count)))
+                .compose(replies -> hasDeposedLeader(replies)
+                        ? queries.queryAll(new NodeQuery(kind, ofEachShard))
+                        : Future.succeededFuture(replies));
+    }
+
+    private static boolean hasDeposedLeader(Replies replies) {
+        return replicasByShard(replies).values().stream()
+                .anyMatch(replicas ->
+                        replicas.stream().filter(ClusterView::isLeader).count() > 1);
     }
 
     /** The shards with a leader of the previous release, which takes a loose search for an exact one and so may find too little. */

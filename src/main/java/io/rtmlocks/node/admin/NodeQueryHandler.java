@@ -7,6 +7,7 @@ import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +46,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
     Future<JsonObject> reply(NodeQuery query) {
         return switch (query.kind()) {
             case NODE -> nodeStatus();
-            case CHANNELS, CHANNELS_OF_AUTHOR, SELECTED_CHANNELS -> listEntries(view -> channels(view, query));
+            case CHANNELS, CHANNELS_OF_AUTHOR, SELECTED_CHANNELS -> listPage(query, view -> channels(view, query));
             case FIND_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).find());
             case REMOVE_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).remove());
             case REMOVE_CHANNEL ->
@@ -65,7 +67,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 null,
                                 Metadata.ANY_REVISION,
                                 new Request.LockGuard("", 0, false, "")));
-            case LOCKS, LOCKS_OF_WAITER, SELECTED_LOCKS -> listEntries(view -> locks(view, query));
+            case LOCKS, LOCKS_OF_WAITER, SELECTED_LOCKS -> listPage(query, view -> locks(view, query));
             case LOCK -> queryShard(query, shard -> Future.succeededFuture(lockDetails(shard, query)));
             case ACTIONS -> Future.succeededFuture(new JsonObject().put("actions", auditLog.all()));
             case REVOKE ->
@@ -171,19 +173,60 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                 });
     }
 
+    /** What a search has found in one replica. */
+    private record Found(JsonObject replica, List<Described> entries) {}
+
     private Future<JsonObject> listEntries(Function<OperatorView, Search> listingOf) {
-        List<Future<JsonObject>> replies = shards.callEach(shard -> true, shard -> entriesOf(shard, listingOf)).stream()
-                .map(reply -> reply.compose(Function.identity()))
-                .toList();
-        return Future.all(replies).map(all -> JsonObject.of("shards", all.list()));
+        return searchAll(listingOf).map(all -> replyWith(all, entry -> true));
     }
 
-    private static Future<JsonObject> entriesOf(ShardVerticle shard, Function<OperatorView, Search> listingOf) {
+    /**
+     * Each shard finds a whole page. If the query has a {@code nodeLimit}, the reply has only that many entries of all shards together,
+     * because writing the others as JSON would take most of the time.
+     */
+    private Future<JsonObject> listPage(NodeQuery query, Function<OperatorView, Search> listingOf) {
+        int entriesMax = query.parameters().getInteger("nodeLimit", Integer.MAX_VALUE);
+        return searchAll(listingOf).map(all -> {
+            LockRef firstOmitted = all.stream()
+                    .flatMap(found -> found.entries.stream())
+                    .map(NodeQueryHandler::positionOf)
+                    .sorted()
+                    .skip(entriesMax)
+                    .findFirst()
+                    .orElse(null);
+            return replyWith(
+                    all, entry -> firstOmitted == null || positionOf(entry).compareTo(firstOmitted) < 0);
+        });
+    }
+
+    private static LockRef positionOf(Described entry) {
+        return ((OperatorView.Listed) entry).position();
+    }
+
+    private Future<List<Found>> searchAll(Function<OperatorView, Search> listingOf) {
+        List<Future<Found>> searches = shards.callEach(shard -> true, shard -> search(shard, listingOf)).stream()
+                .map(search -> search.compose(Function.identity()))
+                .toList();
+        return Future.all(searches).map(all -> all.<Found>list());
+    }
+
+    private static Future<Found> search(ShardVerticle shard, Function<OperatorView, Search> listingOf) {
         JsonObject replica = replicaOf(shard);
         Future<List<Described>> entries = shard.leadingTerm() == 0
                 ? Future.succeededFuture(List.of())
                 : shard.search(listingOf.apply(shard.view()));
-        return entries.map(found -> replica.put("entries", json(found)).put("matchesLoosely", true));
+        return entries.map(found -> new Found(replica, found));
+    }
+
+    private static JsonObject replyWith(List<Found> all, Predicate<Described> isIncluded) {
+        List<JsonObject> replicas = all.stream()
+                .map(found -> found.replica
+                        .put(
+                                "entries",
+                                json(found.entries.stream().filter(isIncluded).toList()))
+                        .put("matchesLoosely", true))
+                .toList();
+        return JsonObject.of("shards", replicas);
     }
 
     private Future<List<JsonObject>> queryReplicas(Function<ShardVerticle, JsonObject> query) {
