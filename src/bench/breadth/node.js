@@ -69,5 +69,7 @@ export async function startNode(jar) {
     return { socketUrl: `ws://${host}/rtm`, httpUrl: `http://${host}`, managementUrl: `http://${managementHost}`, bytes: () => bytes };
   }
 
+  // The first reading loads classes, and so allocates more than the later ones.
+  await allocatedBytes();
   return { pid, socketUrl: `ws://127.0.0.1:${port}/rtm`, allocatedBytes, openRelay };
 }
