@@ -103,7 +103,9 @@ export class RoomSimulation extends Simulation {
       await this[action](student);
       await this.advance(SETTLE_MS);
       this.#refusalsLeft = 0;
-      this[fault](this.pick(this.students));
+      // Seats are short-lived, so a random student would seldom have one.
+      const speaker = this.students.find(({ isOnStage, usesHandle }) => isOnStage && usesHandle);
+      this[fault](speaker && this.chance(0.7) ? speaker : this.pick(this.students));
       await this.advance(SETTLE_MS);
       this.#check();
     }
