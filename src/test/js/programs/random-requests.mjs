@@ -14,7 +14,7 @@ const ACQUIRE_ODDS = [[0.02], [0.03, 0.03, 0.15, 0.5], [0.03, 0.15, 0.5]];
 const HIGH_ODDS = [0.7, 0.9, 0.97];
 const USUAL_OPTIONS = ["acquireLock.create", "acquireLock.retry", "changeWait.takeOver", "takeOver.noticeSeconds"];
 /** Operations that are drawn more often than the others. */
-const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, setLock: 4 };
+const WEIGHTS = { acquireLock: 30, releaseLock: 5, commitLock: 2, changeWait: 4, cancelAcquire: 2, askForLock: 2, setLock: 4 };
 
 export class RandomRequests {
   #oddsByName = new Map();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls every operation of the HTTP API through client.ts, which GeneratedClientTest generates from a node's OpenAPI description.
 import assert from "node:assert/strict";
+import { setTimeout } from "node:timers/promises";
 import * as generated from "./client.ts";
 
 const [baseUrl, token] = process.argv.slice(2);
@@ -42,5 +43,20 @@ assert.equal((await call("readJournal", { lock: "s1" })).events.length, 8);
 const { holds } = await call("listHolds", { lock: "s1", $from: "2020-01-01T00:00:00Z" });
 const ends = holds.map((hold) => `${hold.owner} ${hold.cause}`);
 assert.deepEqual(ends, ["alice COMMITTED", "bob RELEASED", "carol REVOKED", "mallory REVOKED"]);
+
+const stage = { lockName: "stage" };
+const waiters = async () => (await call("getLock", { ...stage, withQueue: true })).queue?.map(({ userId }) => userId) ?? [];
+await call("setLock", { ...stage, lockSettings: { moderated: true } });
+const hands = [];
+for (const user of ["alice", "bob"]) {
+  hands.push(call("takeLease", { leaseRequest: { ...stage, seconds: 60, waitMs: 20_000, for: user } }).catch((error) => error.data));
+  while (!(await waiters()).includes(user)) await setTimeout(10);
+}
+assert.equal((await call("moveWaiter", { ...stage, move: { userId: "bob", position: 1 } })).position, 1);
+assert.equal((await call("admitWaiter", { ...stage, admission: { userId: "bob" } })).owner, "bob");
+assert.equal((await call("dropWaiter", { ...stage, drop: { all: true } })).dropped, 1);
+const [dropped, admitted] = await Promise.all(hands);
+assert.deepEqual([dropped.cause, admitted.owner], ["DROPPED", "bob"]);
+assert.equal((await call("removeChannel")).removedLocks, 2);
 
 console.log(`operations that were not called: ${unused.size}`);

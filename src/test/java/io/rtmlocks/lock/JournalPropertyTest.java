@@ -197,7 +197,7 @@ class JournalPropertyTest {
             return config.channels().stream()
                     .flatMap(channel ->
                             config.locks().stream().flatMap(lock -> view.lastingHolds(channel, lock).stream()))
-                    .sorted(Comparator.comparingLong(Hold::fencingToken));
+                    .sorted(Comparator.comparingLong(hold -> hold.start().id()));
         }
 
         /** Without skipped entries, and without what the command reports as delivered. */
