@@ -23,7 +23,7 @@ const { values: options } = parseArgs({
     only: { type: "string" },
     interfaces: { type: "string" },
     size: { type: "string" },
-    rounds: { type: "string", default: "3" },
+    rounds: { type: "string", default: "2" },
     minutes: { type: "string", default: "5" },
     seed: { type: "string", default: "1" },
   },
