@@ -184,6 +184,8 @@ class DocumentedAppTest {
             await after(() => bob.lock.keepLock({ ...stage, mode: "shared" }, () => {}), "||bob|alice");
             await after(room.raiseHand, "isHandUp||bob,alice|alice");
             await after(() => room.moveHand("alice", 1), "isHandUp||alice,bob|alice");
+            const otherTab = await service.login("alice");
+            await after(() => otherTab.lock.keepLock({ ...stage, mode: "shared" }, () => {}), "isHandUp||alice,bob|alice");
             await after(() => room.admit("alice"), "isSpeaking|alice|bob|alice");
             await after(() => room.mute("alice"), "||bob|alice");
             await after(() => room.lowerHand("bob"), "|||alice");
