@@ -2091,8 +2091,8 @@ components:
         A shard caches at most `answersPerSession` replies per session. A storage write counts as one reply, plus one for each key.
 
         A shard forgets a connected session that has had no lock, wait or request there for `answerKeptMs`. While memory is short, it does
-        so as soon as the client has answered a heartbeat after its last reply. Until those replies would have expired, the node then
-        refuses every `id` up to the highest that this shard had answered, with -14002 or -12018.
+        so as soon as the client has answered a heartbeat after its last reply. Until those replies would have expired, the shard then
+        refuses every `id` up to the highest that it had answered, with -14002 or -12018.
 
         Beyond `answersPerSession`, or when it is short of memory, the shard evicts a session's oldest replies early. Suppose that it has
         evicted the replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until

@@ -44,7 +44,6 @@ public record SessionTransfer(
      * @param epoch the session's last epoch at the former gateway
      * @param shards the shards that the session uses
      * @param uncertainShards the shards that it may use, as far as the former gateway knows
-     * @param forgottenUpToIds by shard, the highest request id whose reply the shard has forgotten; 0 or missing for none
      * @param pinnedMillis how much longer the shards must remember the session's epoch, because of an earlier move
      */
     @Since(15)
@@ -52,7 +51,6 @@ public record SessionTransfer(
             long epoch,
             List<Integer> shards,
             List<Integer> uncertainShards,
-            @Since(22) List<Long> forgottenUpToIds,
             @Since(22) long pinnedMillis) {}
 
     /** How much longer the owner of a grant gets tickets, and may write storage under it, without a token that allows that. */

@@ -26,7 +26,7 @@ record PresenceReports(
     void onResumed(ClientSession session, int shard, Effect.Resumed effect) {
         boolean isNewsToClient = session.shards().onResumed(shard, effect, session.epoch());
         session.grants().onResumed(shard, effect);
-        session.use().onAnswered(shard, effect.highestCachedRequestId());
+        session.use().onUsed(shard);
         heartbeats.onGrantsChanged(session);
         ClientSocket socket = session.delivery().socket();
         if (session.pendingLogin() != null) {

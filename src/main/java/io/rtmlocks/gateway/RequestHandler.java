@@ -57,7 +57,6 @@ record RequestHandler(
         Request request = authorize(connection, session, frame);
         if (request == null
                 || !canBePending(connection, session, frame, request)
-                || isForgotten(connection, session, frame, request)
                 || !isStorable(connection, session, frame, request)) {
             return false;
         }
@@ -152,21 +151,6 @@ record RequestHandler(
         return refusal == null;
     }
 
-    /** Refuses a resent request that its shard would execute again, because it has forgotten the session since. */
-    private boolean isForgotten(
-            ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
-        long nowMillis = timers.monotonicMillis();
-        boolean isForgotten = request.operation().isReplyKept()
-                && session.requests().get(frame.id()) == null
-                && session.use().isForgotten(shardSender.shardOf(request.channel()), frame.id(), nowMillis);
-        if (isForgotten) {
-            // If the session left early again, a request that was never executed could be refused for ever.
-            session.use().expectResend(nowMillis);
-            refuseLikeShard(connection, frame, Reply.Rejected.of(request, Rejection.replyForgotten()));
-        }
-        return isForgotten;
-    }
-
     /** Refuses a write that is invalid whatever the storage contains, with the reply that the shard would give. */
     private boolean isStorable(
             ClientConnection connection, ClientSession session, RequestFrame frame, Request request) {
@@ -178,15 +162,10 @@ record RequestHandler(
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
             meters.limits().requestRefused(Limit.METADATA_BYTES, session.userId());
         }
-        refuseLikeShard(connection, frame, refusal);
-        return false;
-    }
-
-    private void refuseLikeShard(ClientConnection connection, RequestFrame frame, Reply refusal) {
-        Rejection rejection = Objects.requireNonNull(refusal.rejection());
         meters.countReply(frame.operation(), ErrorCode.of(rejection.kind()));
         StampedReply reply = new StampedReply(timers.utcMillis(), refusal);
         connection.socket().send(FrameWriter.reply(frame.id(), reply));
+        return false;
     }
 
     /**

@@ -149,7 +149,6 @@ final class SessionLocator {
                         session.epoch(),
                         session.shards().used(),
                         session.shards().uncertain(),
-                        session.use().forgottenUpToIds(timers.monotonicMillis()),
                         session.use().pinnedMillis(timers.monotonicMillis()));
     }
 
@@ -175,7 +174,6 @@ final class SessionLocator {
         }
         SessionTransfer.Location location = confirmed.location();
         if (location != null) {
-            session.use().addForgotten(location.forgottenUpToIds(), timers.monotonicMillis() + replyRetentionMillis);
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());
             Set<Integer> used = Set.copyOf(location.shards());

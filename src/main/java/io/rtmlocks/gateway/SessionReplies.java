@@ -78,7 +78,7 @@ final class SessionReplies {
      * brought from another gateway.
      */
     void onReplied(ClientSession session, int shard, Effect.Replied effect) {
-        session.use().onAnswered(shard, effect.requestId());
+        session.use().onUsed(shard);
         PendingRequest pending = session.requests().answeredBy(effect);
         if (pending != null && subscriptions.takesReply(session, pending, effect)) {
             return;
@@ -104,6 +104,10 @@ final class SessionReplies {
             return;
         }
         session.requests().complete(pending);
+        if (rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN) {
+            // If the session kept leaving early, a request that was never executed could be refused for ever.
+            session.use().expectResend(timers.monotonicMillis());
+        }
         if (rejection != null) {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));

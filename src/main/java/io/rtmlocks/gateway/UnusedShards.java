@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
  * <p>A session leaves a shard in which it has had no lock, wait or request for as long as replies are kept. While memory for state is
  * short, it leaves as soon as the client has acknowledged its replies. It stays in all its shards while the client may have missed a
  * {@code LOCK_LOST}, while it {@linkplain ShardUse#expectResend may resend} a request, and while it is
- * {@linkplain ShardUse#pinUntil pinned} after a move. If it has left early, the gateway refuses a resent request whose reply is
- * {@linkplain ShardUse#isForgotten forgotten}, as a shard does after it has evicted a reply.
+ * {@linkplain ShardUse#pinUntil pinned} after a move. If it has left early, the shard does not execute its old requests again
+ * ({@code DroppedReplies}).
  *
  * @param retentionMillis how long replies are kept
  */
@@ -56,7 +56,7 @@ record UnusedShards(ShardSender shardSender, TimerWheel timers, long retentionMi
             if (session.use().isUnusedSince(shard, nowMillis - millis)
                     && !session.shards().isUnconfirmed(shard)
                     && !shardSender.hasGrantOrRequest(session, shard)) {
-                shardSender.leave(session, shard, retentionMillis);
+                shardSender.leave(session, shard);
             }
         }
     }

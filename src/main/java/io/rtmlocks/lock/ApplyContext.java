@@ -240,6 +240,7 @@ final class ApplyContext {
             callEnds.finish();
         }
         journal.dropExcess(moment.utcMillis(), ledger.quota());
+        sessions.dropped.removeExpired(moment.monotonicMillis());
         callRecords.dropExcess(moment.monotonicMillis(), !knows(FormatVersion.RETRIES_ONCE));
     }
 

@@ -105,7 +105,8 @@ final class BackupState {
                 null,
                 header.journal() == null ? null : header.journal().afterRestore(),
                 header.hasCallRecords(),
-                header.uses() == null ? null : header.uses().restartedAt(new Moment(utcMillis, nowMillis)));
+                header.uses() == null ? null : header.uses().restartedAt(new Moment(utcMillis, nowMillis)),
+                List.of());
         return new Snapshot(next, channels, List.copyOf(sessions), backup.journal(), backup.callRecords());
     }
 

@@ -60,9 +60,9 @@ final class CommandHandler implements Command.Visitor {
         Request request = command.request();
         Snapshot.CachedReply cachedReply = command.isDeduplicated() ? session.replyCache.get(caller.requestId()) : null;
         Waiter pending = session.waiterOf(caller.requestId());
-        if (cachedReply != null && cachedReply.isForgotten()) {
+        if (cachedReply == null || cachedReply.isForgotten()) {
             StampedReply substitute =
-                    pending == null && isInForce(cachedReply) ? substituteFor(command, session) : null;
+                    pending == null && isReplyForgotten(command, cachedReply) ? substituteFor(command, session) : null;
             if (substitute != null) {
                 context.send(session, caller.requestId(), substitute);
                 return true;
@@ -95,6 +95,14 @@ final class CommandHandler implements Command.Visitor {
         } else {
             context.reject(session, noRoom);
         }
+    }
+
+    /** @param marker what the session's reply cache has in place of the request's reply; null for nothing */
+    private boolean isReplyForgotten(Command.ClientRequest command, Snapshot.@Nullable CachedReply marker) {
+        Caller caller = command.caller();
+        long droppedUpToId = sessions.dropped.upToId(caller.sessionId(), context.moment.monotonicMillis());
+        return (marker != null && isInForce(marker))
+                || (command.isDeduplicated() && caller.requestId() <= droppedUpToId);
     }
 
     /**

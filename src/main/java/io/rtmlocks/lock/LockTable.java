@@ -72,7 +72,7 @@ public final class LockTable {
     LockTable(TableLimits limits, LockRules rules) {
         this(
                 new Snapshot.Header(
-                        0, 0, 0, 0, 0, limits.withJournal(null), 0, null, List.of(), null, null, false, null),
+                        0, 0, 0, 0, 0, limits.withJournal(null), 0, null, List.of(), null, null, false, null, List.of()),
                 rules);
     }
 
@@ -203,7 +203,8 @@ public final class LockTable {
      * @return {@code Long.MAX_VALUE} for never
      */
     public long nextTickMillis() {
-        long recordMillis = callRecords.nextDropMillis(version < FormatVersion.RETRIES_ONCE);
+        long recordMillis = Math.min(
+                callRecords.nextDropMillis(version < FormatVersion.RETRIES_ONCE), sessions.dropped.nextExpiryMillis());
         boolean isOverQuota = journal.isOverBudget(ledger.quota()) || ledger.unused.isOverQuota(ledger.quota());
         long dropMillis =
                 Math.max(isOverQuota ? lastMonotonicMillis : recordMillis, lastMonotonicMillis + DROP_PERIOD_MILLIS);

@@ -74,6 +74,7 @@ final class Sessions {
     private static final int OTHER_ATTEMPTS_MAX = 7;
 
     final ReplyBudget replies;
+    final DroppedReplies dropped;
 
     private final OrderedMap<String, Session> byId = new OrderedMap<>();
     private final Map<String, Integer> onlineCountsByGateway = new HashMap<>();
@@ -88,6 +89,7 @@ final class Sessions {
         this.clock = clock;
         this.ledger = ledger;
         this.replies = new ReplyBudget(ledger);
+        this.dropped = new DroppedReplies(clock, ledger);
         this.rules = rules;
     }
 
@@ -370,6 +372,7 @@ final class Sessions {
         Session session = getOnline(command.sessionId(), command.epoch());
         if (session != null && session.ownedLocks.isEmpty() && session.waiters.isEmpty()) {
             setOnline(session, false);
+            dropped.addFor(session, context);
             remove(session, context);
             context.effects.add(new Effect.SessionForgotten(session.gateway, session.id, session.epoch));
         }

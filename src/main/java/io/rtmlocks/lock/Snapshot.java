@@ -62,7 +62,8 @@ public record Snapshot(
             @Since(15) @Nullable StateQuota quota,
             @Since(15) Journal.@Nullable State journal,
             @Since(16) boolean hasCallRecords,
-            @Since(22) ChannelUses.@Nullable State uses) {}
+            @Since(22) ChannelUses.@Nullable State uses,
+            @Since(22) List<DroppedReplies.Entry> droppedReplies) {}
 
     /**
      * The state with which the service continues if this snapshot is restored from a backup, see {@link BackupState}.
@@ -262,7 +263,8 @@ public record Snapshot(
                 table.ledger.quota(),
                 table.journal().state(),
                 table.callRecords().size() > 0,
-                table.uses.state());
+                table.uses.state(),
+                table.sessions.dropped.toList());
     }
 
     static ChannelState stateOf(Channel channel) {

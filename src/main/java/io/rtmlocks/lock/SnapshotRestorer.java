@@ -33,6 +33,7 @@ final class SnapshotRestorer {
             restorer.table.journal().restore(journal, settings, snapshot.journal());
         }
         snapshot.callRecords().forEach(restorer.table.callRecords()::restore);
+        snapshot.header().droppedReplies().forEach(restorer.table.sessions.dropped::add);
         return restorer.table;
     }
 

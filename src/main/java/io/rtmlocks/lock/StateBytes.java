@@ -59,6 +59,7 @@ public final class StateBytes {
     private static final int ITEM = 290;
     private static final int CACHED_REPLY = 400;
     private static final int CALL_RECORD = 270;
+    private static final int DROPPED_REPLIES = 90;
     private static final int STRING = 48;
     private static final int OBJECT = 80;
     private static final int NUMBER = 24;
@@ -121,6 +122,10 @@ public final class StateBytes {
 
     static long of(Session session) {
         return SESSION + TextBytes.of(session.id) + TextBytes.of(session.userId);
+    }
+
+    static long of(DroppedReplies.Entry entry) {
+        return DROPPED_REPLIES + TextBytes.of(entry.sessionId()) + TextBytes.of(entry.userId());
     }
 
     static long of(Grant grant) {

@@ -66,7 +66,7 @@ class NodeMessageCodecTest {
                         true,
                         List.of(new RandomValues(1).of(Effect.Loss.class)),
                         List.of("{}"),
-                        new SessionTransfer.Location(7, List.of(1, 5), List.of(2), List.of(0L, 9L), 4_000),
+                        new SessionTransfer.Location(7, List.of(1, 5), List.of(2), 4_000),
                         "node.c",
                         List.of(new RandomValues(1).of(SessionTransfer.GracePeriod.class))));
     }

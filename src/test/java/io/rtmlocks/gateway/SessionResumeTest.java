@@ -114,7 +114,7 @@ class SessionResumeTest {
         assertThat(atNextGateway
                         .transferOut(
                                 nextTransfer,
-                                new SessionTransfer.Location(1, List.of(), List.of(), List.of(), 0),
+                                new SessionTransfer.Location(1, List.of(), List.of(), 0),
                                 List.of())
                         .queuedFrames())
                 .extracting(frame -> new JsonObject(frame).getLong("id"))

@@ -225,15 +225,10 @@ public final class ShardSender {
         announceDeparture(session, shard, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
 
-    /**
-     * Tells the shard to forget a connected session that has nothing there. Does nothing until all nodes support that.
-     *
-     * @param retentionMillis how long replies are kept
-     */
-    public void leave(ClientSession session, int shard, long retentionMillis) {
+    /** Tells the shard to forget a connected session that has nothing there. Does nothing until all nodes support that. */
+    public void leave(ClientSession session, int shard) {
         if (stream(shard).knows(FormatVersion.FORGOTTEN_SESSIONS)) {
             session.shards().onLeaving(shard);
-            session.use().onForgetting(shard, retentionMillis);
             // A shard refuses silently while it keeps a lock that the session has left. The next attempt has to wait.
             session.use().onUsed(shard);
             send(shard, new Command.ForgetSession(session.id(), session.epoch()));

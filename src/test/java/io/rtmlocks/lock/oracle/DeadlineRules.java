@@ -75,7 +75,7 @@ final class DeadlineRules {
         model.sessions.stream()
                 .filter(each -> each.keptUntilMillis != null)
                 .forEach(each -> each.keptUntilMillis += shiftMillis);
-        model.cachedReplies.replaceAll(each -> each.repliedAt(each.repliedAtMillis() + shiftMillis));
+        oracle.replyCache.shift(shiftMillis);
         model.finishedCalls.replaceAll(each -> each.later(shiftMillis));
         oracle.removals.shift(shiftMillis);
     }

@@ -8,12 +8,17 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Which replies are cached, and how a retry is answered after its reply has been dropped. */
 final class ReplyCacheRules {
 
+    /** The id of a reply that was dropped with its session, and when the last reply of that session would have expired. */
+    private record LostReply(String sessionId, long requestId, long endMillis) {}
+
     private final Model model;
+    private final List<LostReply> lostReplies = new ArrayList<>();
 
     ReplyCacheRules(Model model) {
         this.model = model;
@@ -123,6 +128,34 @@ final class ReplyCacheRules {
                         <= model.limits.replyRetentionMillis()
                 && id <= known.get(0).requestId()
                 && known.stream().skip(1).noneMatch(each -> each.requestId() == id);
+    }
+
+    /** A session is about to be forgotten. If its last reply has time left, no reply that it has lost is executed again in that time. */
+    void onForgetting(ModelSession session) {
+        List<CachedReply> known = cachedRepliesOf(session);
+        long nowMillis = model.moment.monotonicMillis();
+        long endMillis = known.stream()
+                .mapToLong(each -> each.repliedAtMillis() + model.limits.replyRetentionMillis())
+                .max()
+                .orElse(nowMillis);
+        lostReplies.removeIf(each -> each.endMillis <= nowMillis);
+        if (endMillis > nowMillis) {
+            known.forEach(each -> lostReplies.add(new LostReply(session.id, each.requestId(), endMillis)));
+            lostReplies.replaceAll(each ->
+                    each.sessionId.equals(session.id) ? new LostReply(session.id, each.requestId, endMillis) : each);
+        }
+    }
+
+    boolean wasLostWithSession(ModelSession session, long id) {
+        return lostReplies.stream()
+                .anyMatch(each -> each.sessionId.equals(session.id)
+                        && id <= each.requestId
+                        && each.endMillis > model.moment.monotonicMillis());
+    }
+
+    void shift(long millis) {
+        model.cachedReplies.replaceAll(each -> each.repliedAt(each.repliedAtMillis() + millis));
+        lostReplies.replaceAll(each -> new LostReply(each.sessionId, each.requestId, each.endMillis + millis));
     }
 
     static boolean isMarker(StampedReply cached) {

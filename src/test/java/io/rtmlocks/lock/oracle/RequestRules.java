@@ -54,9 +54,11 @@ final class RequestRules {
                 .findFirst()
                 .orElse(null);
         ModelWaiter pending = model.findWaiter(session, id);
+        boolean isForgotten = oracle.replyCache.isForgotten(session, id)
+                || (cachedReply == null && oracle.replyCache.wasLostWithSession(session, id));
         if (ReplyCacheRules.isDeduplicated(request.operation())
                 && pending == null
-                && oracle.replyCache.isForgotten(session, id)
+                && isForgotten
                 && !oracle.replyCache.releasesPresentGrant(request, session)) {
             oracle.replies.sendReply(session, id, oracle.replyCache.replyAfterDrop(request, session));
         } else if (cachedReply != null

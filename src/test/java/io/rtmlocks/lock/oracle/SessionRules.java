@@ -306,6 +306,7 @@ final class SessionRules {
                 && session.epoch == command.epoch()
                 && model.holders.stream().noneMatch(holder -> holder.session == session)
                 && model.waitersOf(session).isEmpty()) {
+            oracle.replyCache.onForgetting(session);
             removeSession(session);
             model.effects.add(new Effect.SessionForgotten(session.gateway, session.id, session.epoch));
         }

@@ -112,7 +112,7 @@ class UnusedShardsTest {
     }
 
     @Test
-    void afterLeavingEarly_oldRequestIsNotExecutedAgain_hereOrAtTheNextGateway() {
+    void afterLeavingEarly_oldRequestIsNotExecutedAgain_evenIfItsNodeDies() {
         makeMemoryShort();
         TestClient alice = cluster.login(0, "alice");
         JsonObject old = write(alice, "old");
@@ -122,6 +122,8 @@ class UnusedShardsTest {
         alice.callSuccessfully(write(alice, "new"));
 
         alice.callRefused(-12018, old);
+        cluster.kill(0);
+        cluster.runFor(8_000);
         TestClient moved = cluster.resume(1, alice);
         moved.callRefused(-12018, old);
 
