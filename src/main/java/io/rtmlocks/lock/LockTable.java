@@ -72,7 +72,20 @@ public final class LockTable {
     LockTable(TableLimits limits, LockRules rules) {
         this(
                 new Snapshot.Header(
-                        0, 0, 0, 0, 0, limits.withJournal(null), 0, null, List.of(), null, null, false, null, List.of()),
+                        0,
+                        0,
+                        0,
+                        0,
+                        0,
+                        limits.withJournal(null),
+                        0,
+                        null,
+                        List.of(),
+                        null,
+                        null,
+                        false,
+                        null,
+                        List.of()),
                 rules);
     }
 

@@ -112,10 +112,7 @@ class SessionResumeTest {
 
         SessionTransfer nextTransfer = new SessionTransfer(alice.sessionId, 3, "node.third", 0, 1);
         assertThat(atNextGateway
-                        .transferOut(
-                                nextTransfer,
-                                new SessionTransfer.Location(1, List.of(), List.of(), 0),
-                                List.of())
+                        .transferOut(nextTransfer, new SessionTransfer.Location(1, List.of(), List.of(), 0), List.of())
                         .queuedFrames())
                 .extracting(frame -> new JsonObject(frame).getLong("id"))
                 .containsExactly(acquireId);

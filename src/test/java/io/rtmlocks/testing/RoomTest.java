@@ -16,6 +16,7 @@ import io.rtmlocks.client.RemovedChannel;
 import io.rtmlocks.client.Revocation;
 import io.rtmlocks.client.concurrent.LeaderElection;
 import io.rtmlocks.client.concurrent.RtmLock;
+import io.rtmlocks.harness.RealTime;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
@@ -88,7 +89,7 @@ class RoomTest {
     private void await(BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) {
             node.advance(Duration.ZERO);
-            TimeUnit.MILLISECONDS.sleep(5);
+            RealTime.sleepMillis(5);
         }
     }
 

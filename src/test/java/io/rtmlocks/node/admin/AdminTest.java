@@ -21,6 +21,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operators read and change the state of a node through its API, and clients see the effects. */
 class AdminTest {
+    private static final String[] ALL_ACTIONS_LATEST_FIRST = {
+        "drain",
+        "resume_grants",
+        "init",
+        "resend_event",
+        "skip_event",
+        "remove_node",
+        "disconnect",
+        "prune_locks",
+        "prune_channels",
+        "remove_channel",
+        "remove",
+        "revoke",
+        "delete_storage",
+        "unblock",
+        "sign_out"
+    };
     private static final JsonObject EMPTY_BODY = new JsonObject();
 
     private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1");
@@ -81,23 +98,7 @@ class AdminTest {
         operator.post("init", EMPTY_BODY);
         operator.post("resume-grants", EMPTY_BODY);
         operator.post("nodes/node-1/drain", JsonObject.of("force", true));
-        assertThat(fieldValues(operator.get("actions"), "actions", "action"))
-                .containsExactly(
-                        "drain",
-                        "resume_grants",
-                        "init",
-                        "resend_event",
-                        "skip_event",
-                        "remove_node",
-                        "disconnect",
-                        "prune_locks",
-                        "prune_channels",
-                        "remove_channel",
-                        "remove",
-                        "revoke",
-                        "delete_storage",
-                        "unblock",
-                        "sign_out");
+        assertThat(fieldValues(operator.get("actions"), "actions", "action")).containsExactly(ALL_ACTIONS_LATEST_FIRST);
 
         assertThat(operator.calledRoutes()).containsExactlyInAnyOrder(AdminRoute.values());
         assertThat(operator.getPage("/admin/openapi.yaml").body())

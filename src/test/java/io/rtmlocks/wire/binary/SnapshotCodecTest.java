@@ -22,7 +22,20 @@ class SnapshotCodecTest {
     private static final Seeds SEEDS = new Seeds(200, 1_000, 3_000);
     private static final int PART_BYTES = 150;
     private static final Snapshot.Header HEADER = new Snapshot.Header(
-            1, 2, 3, 4, 5, TableLimits.STANDARD, FormatVersion.CURRENT, null, List.of(), null, null, true, null, List.of());
+            1,
+            2,
+            3,
+            4,
+            5,
+            TableLimits.STANDARD,
+            FormatVersion.CURRENT,
+            null,
+            List.of(),
+            null,
+            null,
+            true,
+            null,
+            List.of());
 
     @Test
     void randomSnapshot_survivesRoundTripInParts() {
