@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
  * releases the lock                 | it only waits for a hand-over, an irreversible request or the storage;
  *                                   |   AcquireCall and Renewal undo an acquire that it overtakes
- * is a write that the lock guards   | it waits for an irreversible request or a postponed acquire
+ * is a write that the lock guards   | it waits for an irreversible request, or a postponed acquire or release
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
  * is a setLock that waits for that  | it is dropped if the postponed request ends without effect
@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * finds what was written. A commit to the storage only waits for those that are postponed, refused or guarded by its lock, because commits
  * and writes could otherwise never be on their way together. Reads and writes are never repeated here. A channel's removal counts as a
  * request for each of its locks and for its storage.
+ *
+ * <p>A {@code getLock} or {@code getTicket} of the application must not find an owner whose release has not left yet. Until it is sent, it
+ * counts as a request for each lock that it reads and that such a request frees.
  *
  * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. A
  * removal with {@code onlyIfFree} must not cost the client a lock, so it waits for a ping behind the acquire: a node refuses a request
@@ -97,7 +100,7 @@ final class LockOrder {
         }
 
         boolean waitsFor(Place earlier) {
-            if (request.operation().equals("releaseLock")) {
+            if (isRelease()) {
                 return earlier.request.needsGrantOf(request)
                         || (earlier.isRemovalOrRevocation() && !earlier.followsUnsentAcquire());
             }
@@ -114,7 +117,8 @@ final class LockOrder {
                 return earlier.isPostponed;
             }
             if (isStorageCall()) {
-                return earlier.isIrreversible() || (earlier.isAcquire() && earlier.isPostponed);
+                return earlier.isIrreversible()
+                        || ((earlier.isAcquire() || earlier.isRelease()) && earlier.isPostponed);
             }
             boolean needsReply = isIrreversible() || earlier.isIrreversible();
             boolean mayBeRefused =
@@ -143,6 +147,10 @@ final class LockOrder {
 
         private boolean isAcquire() {
             return request.operation().equals("acquireLock");
+        }
+
+        private boolean isRelease() {
+            return request.operation().equals("releaseLock");
         }
 
         private boolean isStorageCall() {
@@ -190,6 +198,9 @@ final class LockOrder {
     /** The pending removals of each channel. */
     private final Map<LockRef, List<Place>> removals = new HashMap<>();
 
+    /** The pending requests of each channel that free a lock. */
+    private final Map<LockRef, Set<Place>> freeing = new HashMap<>();
+
     private long lastNumber;
 
     /**
@@ -224,7 +235,29 @@ final class LockOrder {
                         .forEach(lock -> join(place, lock));
                 removals.computeIfAbsent(channel, key -> new ArrayList<>()).add(place);
             }
+            if (FREEING.contains(request.operation())) {
+                freeing.computeIfAbsent(request.channel(), key -> new LinkedHashSet<>())
+                        .add(place);
+            }
+        } else if (readsLocks(request)) {
+            locksToBeFreed(request).forEach(lock -> join(places.computeIfAbsent(request, Place::new), lock));
         }
+    }
+
+    private static boolean readsLocks(Request request) {
+        boolean isRead =
+                request.operation().equals("getLock") || request.operation().equals("getTicket");
+        return isRead && request.purpose() == Purpose.WORK && !request.mayBeHeld();
+    }
+
+    /** The locks that this request reads, and that an unsent request frees. */
+    private List<LockRef> locksToBeFreed(Request read) {
+        return freeing.getOrDefault(read.channel(), Set.of()).stream()
+                .filter(place -> place.isPostponed && !place.wasRefused)
+                .flatMap(place -> place.request.locks().stream())
+                .filter(lock ->
+                        read.operation().equals("getLock") || read.locks().contains(lock))
+                .toList();
     }
 
     /** Adds the request to a lock's queue, where it also finds the pending removals of the channel. */
@@ -255,6 +288,7 @@ final class LockOrder {
         request.storageChannel()
                 .ifPresent(channel -> removals.computeIfPresent(
                         channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
+        freeing.computeIfPresent(request.channel(), (key, all) -> all.remove(place) && all.isEmpty() ? null : all);
         for (LockRef lock : place.locks) {
             queues.computeIfPresent(
                     lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);
@@ -308,7 +342,7 @@ final class LockOrder {
     /** Such an acquire may be waiting for this release, and later writes for the acquire. */
     private Optional<Place> unsentAcquireBefore(Place place) {
         return before(place)
-                .filter(earlier -> place.request.operation().equals("releaseLock") && earlier.isAcquire())
+                .filter(earlier -> place.isRelease() && earlier.isAcquire())
                 .filter(acquire -> acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
                 .min(Queue.BY_AGE);
     }
@@ -347,6 +381,9 @@ final class LockOrder {
     }
 
     void onSent(Request request) {
+        if (readsLocks(request)) {
+            remove(request);
+        }
         Place place = places.get(request);
         if (place != null && place.needsPing) {
             pingBehind(place);

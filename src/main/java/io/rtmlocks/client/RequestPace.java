@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * loop neither floods the service nor starves its other calls.
  *
  * <p>A request that holds back a later one for its lock (see {@link LockOrder}) moves to the front of the backlog, because the later one
- * would otherwise time out behind requests that have nothing to do with it. So does work under a grant.
+ * would otherwise time out behind requests that have nothing to do with it. So does one that continues a grant or a wait.
  *
  * <p>A lasting backlog is logged as a warning, because the program would otherwise slow down without any explanation. Confined to the event
  * loop.

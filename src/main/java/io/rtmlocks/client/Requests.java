@@ -153,7 +153,7 @@ final class Requests {
             return isInFlight;
         }
 
-        /** Whether the request goes ahead of a batch, because it is work under a grant, or a later request has had to wait for it. */
+        /** Whether the request goes ahead of a batch, because it continues a grant or a wait, or a later request has waited for it. */
         boolean hasPriority() {
             return hasPriority;
         }
@@ -281,8 +281,8 @@ final class Requests {
         return withTimeout(startWithoutTimeout(purpose, operation, fields));
     }
 
-    /** Starts a storage call or a request for a ticket under a grant. It has priority, unless it is part of a batch of storage calls. */
-    Request startUnderGrant(String operation, Map<String, ?> fields) {
+    /** Starts a request that continues a grant or a wait. It has priority, unless it is part of a batch of storage calls. */
+    Request startWithPriority(String operation, Map<String, ?> fields) {
         Request request = new Request(nextId(), Purpose.WORK, operation, fields);
         request.hasPriority = !request.isStorageCall() || order.storageCallCount(request) < SendWindow.RESERVE_MAX;
         order.add(request);

@@ -115,8 +115,8 @@ final class SessionLocks {
             default -> null;
         };
         if (ofWaiters == null && !operation.equals("revokeLock") && !operation.equals("dropWaiter")) {
-            return isUnderGrant(operation, fields)
-                    ? requests.startUnderGrant(operation, fields)
+            return isUnderGrant(operation, fields) || operation.equals("askForLock")
+                    ? requests.startWithPriority(operation, fields)
                     : requests.start(purpose, operation, fields);
         }
         List<LockTurns> affected = locksEndedBy(operation, fields);

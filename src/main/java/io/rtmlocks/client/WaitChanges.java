@@ -35,7 +35,7 @@ final class WaitChanges {
         if (isUnknownToNode) {
             return CompletableFuture.completedFuture(false);
         }
-        return requests.start("changeWait", fields).handle((reply, failure) -> {
+        return requests.startWithPriority("changeWait", fields).handle((reply, failure) -> {
             if (!(failure instanceof LocksException refusal)) {
                 return true;
             }

@@ -347,6 +347,38 @@ class LockOrderTest {
         node.expect("logout");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"getLock", "getTicket", "removeChannelMetadata"})
+    void heldBackRelease_isNotOvertakenByALaterCallForItsLock(String operation) {
+        Grant grant = node.acquire(client, 7, 300);
+        write("c");
+        grant.releaseAsync();
+        client.request(operation, operation.equals("getLock") ? Map.of("channel", "c") : LOCK);
+        client.request("getLock", Map.of("channel", "other"));
+        JsonObject write = node.expect("setChannelMetadata");
+        assertThat(node.expect("getLock").getString("channel")).isEqualTo("other");
+        node.expectNothing();
+
+        node.reply(write, Map.of());
+
+        node.expect("releaseLock");
+        node.expect(operation);
+    }
+
+    @Test
+    void getLock_keepsItsPlaceAmongTheCallsBehindAHeldBackRelease() {
+        Grant grant = node.acquire(client, 7, 300);
+        write("c");
+        grant.releaseAsync();
+        client.request("setLock", LOCK);
+        client.request("getLock", Map.of("channel", "c"));
+        client.request("setLock", LOCK);
+
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+
+        List.of("releaseLock", "setLock", "getLock", "setLock").forEach(node::expect);
+    }
+
     @Test
     void commitToTheStorage_waitsForARefusedWrite() {
         Grant grant = node.acquire(client, 7, 300);

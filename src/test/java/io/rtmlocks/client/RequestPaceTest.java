@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,21 @@ class RequestPaceTest {
         node.loop.advance(100);
 
         assertThat(sent()).map(request -> request.getString("op")).containsExactly("acquireLock", "getTicket");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"changeWait", "askForLock"})
+    void requestThatContinuesAWait_goesAheadOfTheBacklog(String operation) {
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+        buildBacklog();
+
+        var unused = operation.equals("changeWait")
+                ? client.promoteWaitAsync("c", "l", Duration.ZERO, "")
+                : client.request(operation, Map.of("channel", "c", "lockName", "l", "message", "please"));
+        node.loop.advance(100);
+
+        assertThat(sent()).map(request -> request.getString("op")).containsExactly("acquireLock", operation);
     }
 
     private List<JsonObject> sent() {
