@@ -1010,7 +1010,7 @@ export class LockLostError extends RtmError {
 
 /**
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out. It sends a
- * large batch a few hundred calls at a time, and calls under a held lock, such as guarded writes and releases, do not wait for it.
+ * large batch a few hundred calls at a time, and calls for a held or awaited lock, such as releases and take-overs, do not wait for it.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,
@@ -1857,10 +1857,10 @@ export default class RTM {
   login(options?: Loose<{ token?: string }>): Promise<LoginReply>;
 
   /**
-   * Ends the session, which immediately releases its locks and cancels its waits. Handles with unsaved edits save them first. Your
-   * other pending calls then get two seconds, in which throttled ones are retried, so await a batch that exceeds the rate limit. The
-   * promise always resolves, at most two seconds after that. Later calls are refused with -10002 until you call `login`, or a method that
-   * logs in by itself, such as `keepLock`.
+   * Ends the session, which releases its locks. Handles with unsaved edits save them first. Then pending acquires fail, and their waits
+   * are cancelled at once. Your other pending calls get two seconds, in which throttled ones are retried, so await a batch that exceeds
+   * the rate limit. The promise always resolves, at most two seconds after that. Later calls are refused with -10002 until you call
+   * `login`, or a method that logs in by itself, such as `keepLock`.
    *
    * If the network is silent, a Node.js process can end three seconds later. The exception is Node's built-in `WebSocket`, which cannot be
    * aborted: pass the class of the package `ws` instead, or call `process.exit`.

@@ -151,6 +151,86 @@ for (const [name, call] of [
 }
 
 test(
+  "callsThatContinueAWait_passAThrottledBatch",
+  inMemory(async ({ service, advance, alice, bob }) => {
+    await bob.lock.acquireLock({ ...DOC, create: true });
+    const handle = lockHandle(alice, DOC);
+    await advance(100);
+    for (let i = 0; i < 600; i++) service.refuseNext("getLock", RATE_LIMITED);
+    outcomesOf(rows(600).map(() => alice.lock.getLock({ channel: "rows" })));
+    await advance(10);
+    const asked = outcomesOf([alice.lock.askForLock({ ...DOC, message: "please" })]);
+    await advance(10);
+    assert.deepEqual(asked, ["ok"]);
+    handle.takeOver({ noticeSeconds: 0 });
+    await advance(500);
+    assert.equal(handle.state.status, "held");
+  }),
+);
+
+for (const [name, terms, act] of [
+  ["keepSeconds", { keepSeconds: 60 }, (bob) => bob.lock.releaseLock(DOC)],
+  ["minHoldSeconds", { minHoldSeconds: 60 }, (bob) => bob.lock.releaseLock(DOC)],
+  ["takeOver", { takeOver: { noticeSeconds: 1 } }, undefined],
+]) {
+  test(
+    `logout_thatWaitsForACall_firstCancelsAWaitWith_${name}`,
+    inMemory(async ({ service, advance, alice, bob, look, ownerNow }) => {
+      await bob.lock.acquireLock({ ...DOC, create: true });
+      const wait = outcomesOf([alice.lock.acquireLock({ ...DOC, retry: true, ...terms })]);
+      await advance(700);
+      service.refuseNext("setLock", RATE_LIMITED);
+      const calls = outcomesOf([alice.lock.setLock({ channel: "other", lockName: "x" }), alice.logout()]);
+      await advance(10);
+      assert.deepEqual([wait, calls, (await look()).waiters], [[-14002], ["pending", "pending"], 0]);
+      await act?.(bob);
+      await advance(3000);
+      assert.deepEqual([calls, await ownerNow()], [["ok", "ok"], act ? "" : "bob"]);
+    }),
+  );
+}
+
+for (const [name, terms, delay] of [
+  ["offline", { keepSeconds: 60 }, ({ service }) => service.disconnect("alice")],
+  ["throttled", {}, ({ service }) => service.refuseNext("acquireLock", RATE_LIMITED)],
+  ["heldBack_andKept", { keepSeconds: 60 }, holdBackAcquires],
+  ["heldBack_withAMinimumHold", { minHoldSeconds: 60 }, holdBackAcquires],
+]) {
+  test(
+    `logout_neverSendsAnAcquireThatIs_${name}_evenForAGuardedWrite`,
+    inMemory(async (world) => {
+      const { service, advance, alice, ops, ownerNow } = world;
+      await delay(world);
+      const acquire = outcomesOf([alice.lock.acquireLock({ ...DOC, create: true, ...terms })]);
+      await advance(1);
+      ops();
+      const calls = outcomesOf([write(alice, DOC.channel, DOC), alice.logout()]);
+      await advance(100);
+      if (name === "offline") service.reconnect("alice");
+      await advance(6000);
+      assert.deepEqual([acquire, calls, ops().includes("acquireLock"), await ownerNow()], [[-14009], [-12008, "ok"], false, ""]);
+    }),
+  );
+}
+
+async function holdBackAcquires({ service, advance, alice }) {
+  service.refuseNext("setLock", RATE_LIMITED);
+  outcomesOf([alice.lock.setLock(DOC)]);
+  await advance(1);
+}
+
+test(
+  "logout_reportsAnUnknownOutcome_forAHeldBackAcquireThatAGuardedWriteNeeds",
+  inMemory(async (world) => {
+    const { advance, alice, ownerNow } = world;
+    await holdBackAcquires(world);
+    const calls = outcomesOf([alice.lock.acquireLock(DOC), write(alice, DOC.channel, DOC), alice.logout()]);
+    await advance(3000);
+    assert.deepEqual([calls, await ownerNow()], [[-14002, "ok", "ok"], ""]);
+  }),
+);
+
+test(
   "reads_doNotWaitBehindThrottledAcquires",
   inMemory(async ({ service, advance, alice }) => {
     for (let i = 0; i < 2000; i++) service.refuseNext("acquireLock", RATE_LIMITED);

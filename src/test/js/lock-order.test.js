@@ -297,6 +297,16 @@ const behindACall = (story) =>
   });
 
 test(
+  "getLockAndAGuardedWrite_followAHeldBackRelease",
+  behindACall(async ({ alice }) => {
+    [alice.lock.removeLock({ ...DOC, onlyIfFree: true }), alice.lock.releaseLock(DOC)].forEach(outcomeOf);
+    const listed = alice.lock.getLock({ channel: DOC.channel });
+    await assert.rejects(alice.storage.setChannelMetadata({ ...DOC, data: textOf("late") }), { errorCode: -12008 });
+    assert.equal((await listed).locks[0].owner, "");
+  }),
+);
+
+test(
   "logout_followsAHeldBackCommit",
   behindACall(async ({ alice, bob }) => {
     const committed = outcomeOf(alice.lock.commitLock({ ...DOC, storage: textOf("last") }));

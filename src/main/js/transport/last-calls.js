@@ -4,29 +4,44 @@
  * After that time, or when the page is left, whatever is still waiting leaves at once, in its order.
  *
  * An acquire is of no use to a client that goes, so it is sent only for the sake of a later call for its lock, such as a guarded write.
+ * A logout fails every acquire, so it still sends one only if the client itself has held it back, and if its effect ends with the session.
  * @format
  */
 import { startTimer } from "../base/clock.js";
-import { UNAVAILABLE, refusal } from "../base/errors.js";
+import { OUTCOME_UNKNOWN, refusal } from "../base/errors.js";
 /** @import { Request } from "./requests.js" */
 
 /** The changes that outlast the session, and that are retried if the service throttles them. */
 const IS_LASTING = /^(set|remove|revoke|commit)Lock$|(Waiter|Channel)$/;
+/** The calls that are no reason to send an earlier acquire. */
+const NEEDS_NO_GRANT = /^(acquireLock|cancelAcquire|changeWait|askForLock|getLock)$/;
 
 /**
  * @param {object} requests
  * @param {() => Request[]} requests.all
  * @param {(request: Request) => void} requests.transmit
  * @param {(request: Request, reason: string, isSessionOver: boolean) => void} requests.abandon
+ * @param {(lock: Request["fields"], acquireId: number, more: Partial<Request>) => void} requests.cancel
  * @param {ReturnType<typeof import("./lock-order.js").createLockOrder>} order
  */
-export function createLastCalls({ all, transmit, abandon }, order) {
+export function createLastCalls({ all, transmit, abandon, cancel }, order) {
   /** @type {(() => void) | undefined} */
   let onFlushed;
+  /** The acquires that a logout has failed, and that may still be queued at the service. @type {Request[]} */
+  let endedWaits = [];
 
   const isAcquire = (/** @type {Request} */ { op }) => op === "acquireLock";
   const isWaiting = (/** @type {Request} */ request) => !request.sends || !!request.backoff || order.isPostponed(request);
-  const isNeeded = (/** @type {Request} */ request) => !isAcquire(request) || order.after(request).some((later) => !isAcquire(later));
+  const isNeeded = (/** @type {Request} */ request) =>
+    !isAcquire(request) || order.after(request).some(({ op }) => !NEEDS_NO_GRANT.test(op));
+
+  /** @param {Request} acquire */
+  function isSentDespiteLogout(acquire) {
+    const { keepSeconds, minHoldSeconds, takeOver } = Object(acquire.fields);
+    const outlastsSession = keepSeconds || minHoldSeconds || takeOver;
+    const isOnlyHeldBack = order.isPostponed(acquire) && !acquire.sends && !acquire.postponements;
+    return isOnlyHeldBack && !outlastsSession && isNeeded(acquire);
+  }
 
   /** @param {Request} request */
   function delaysLogout(request) {
@@ -51,10 +66,15 @@ export function createLastCalls({ all, transmit, abandon }, order) {
 
     /** Fails all acquires, because the client logs out. */
     endAcquires() {
-      for (const request of all().filter(isAcquire)) {
-        if (!isWaiting(request) || !isNeeded(request)) abandon(request, "logged out", true);
+      const acquires = all().filter(isAcquire);
+      endedWaits = acquires.filter(({ sends, fields }) => sends && fields.retry);
+      for (const request of acquires) {
+        if (!isSentDespiteLogout(request)) {
+          abandon(request, "logged out", true);
+          continue;
+        }
         request.isAbandoned = true;
-        request.reject(refusal(request.op, UNAVAILABLE, "logged out"));
+        request.reject(refusal(request.op, OUTCOME_UNKNOWN[0], "logged out"));
       }
     },
 
@@ -73,8 +93,11 @@ export function createLastCalls({ all, transmit, abandon }, order) {
       const outcomes = all()
         .filter(delaysLogout)
         .map(({ promise }) => promise);
-      if (outcomes.length) Promise.allSettled(outcomes).then(() => onFlushed === finish && flush());
-      else flush();
+      const waits = endedWaits.splice(0);
+      if (!outcomes.length) return flush();
+      // The logout would end these waits too late: meanwhile they could be granted, or take a lock from its owner.
+      for (const { fields, id } of waits) cancel(fields, id, { isPatient: true, isFlushed: true });
+      Promise.allSettled(outcomes).then(() => onFlushed === finish && flush());
     },
   };
 }

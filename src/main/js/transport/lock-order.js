@@ -17,6 +17,9 @@
  * A channel's storage is shared by its locks. So its reads, writes and commits also wait for a commit to it that is refused or waiting. A
  * read or write that waits is overtaken neither by them, nor by a request that frees a lock of the channel. It is never repeated here.
  *
+ * A `getLock` must not show an owner whose release is only held back. Until it is sent, it counts as a request for each lock of its channel
+ * that a held-back request frees.
+ *
  * An urgent request passes its urgency on to those that it waits for (pacing.js). A flushed one waits for nothing (last-calls.js).
  *
  * A request counts as *refused* from a temporary refusal until its reply. An acquire with `retry` may be queued for hours, so it counts as
@@ -101,6 +104,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
   const latestUses = new Map();
   /** The pending removals of channels. @type {Set<Request>} */
   const removals = new Set();
+  /** The pending requests that free a lock, by channel. @type {Map<string, Set<Request>>} */
+  const freeing = new Map();
 
   /** @param {Request} request @param {(queue: Request[], index: number) => Request[]} pick */
   const neighbours = (request, pick) => {
@@ -188,17 +193,40 @@ export function createLockOrder(transmit, sendPing, hurry) {
       (other) => other.serial < request.serial && channelKeyOf(other.fields) === channelKeyOf(request.fields) && mayBeRefused(other),
     );
 
+  /** The locks that held-back requests will free in the channel of this request. @param {Request} request */
+  const keysToBeFreed = ({ fields }) => [...new Set([...(freeing.get(channelKeyOf(fields)) ?? [])].filter(isHeldBack).flatMap(lockKeysOf))];
+
+  /** @param {Request} request */
+  const remove = (request) => {
+    resumeAfter(request);
+    const { keys = [], use } = places.get(request) ?? {};
+    for (const key of keys) {
+      const queue = queues.get(key) ?? [];
+      queue.splice(queue.indexOf(request), 1);
+      if (!queue.length) queues.delete(key);
+    }
+    if (use) removeUse(use);
+    places.delete(request);
+    removals.delete(request);
+    const channelKey = channelKeyOf(request.fields);
+    if (freeing.get(channelKey)?.delete(request) && !freeing.get(channelKey)?.size) freeing.delete(channelKey);
+  };
+
   return {
     before,
     after,
     isPostponed,
     resume,
+    remove,
 
     /** @param {Request} request */
     add(request) {
-      if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request))) return;
+      const awaitedKeys = request.op === "getLock" && !request.isPatient ? keysToBeFreed(request) : [];
+      if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request) || awaitedKeys.length)) return;
+      const channelKey = channelKeyOf(request.fields);
+      if (FREEING.includes(request.op)) freeing.set(channelKey, (freeing.get(channelKey) ?? new Set()).add(request));
       if (request.op === "removeChannel") removals.add(request);
-      const keys = removals.has(request) ? [] : lockKeysOf(request);
+      const keys = removals.has(request) || request.op === "getLock" ? awaitedKeys : lockKeysOf(request);
       const use = usesStorage(request) ? addUse(request) : undefined;
       const flags = { isRefused: false, isHeldBack: false, keepsTurn: false };
       places.set(request, { keys, use, ...flags, overtaken: new Set(), followers: new Set() });
@@ -207,20 +235,6 @@ export function createLockOrder(transmit, sendPing, hurry) {
         queue.push(request);
         queues.set(key, queue);
       }
-    },
-
-    /** @param {Request} request */
-    remove(request) {
-      resumeAfter(request);
-      const { keys = [], use } = places.get(request) ?? {};
-      for (const key of keys) {
-        const queue = queues.get(key) ?? [];
-        queue.splice(queue.indexOf(request), 1);
-        if (!queue.length) queues.delete(key);
-      }
-      if (use) removeUse(use);
-      places.delete(request);
-      removals.delete(request);
     },
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */
@@ -244,6 +258,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
     onSent(request) {
       const place = places.get(request);
       if (!place) return;
+      if (request.op === "getLock") return remove(request);
       place.ping = undefined;
       if (mayBeQueued(request)) place.isRefused = false;
       resumeAfter(request);

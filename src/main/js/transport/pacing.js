@@ -6,7 +6,7 @@
  * | --- | --- |
  * | keeps the session or a lock, frees a lock, or gets a ticket | none |
  * | any other acquire | that of the acquires, which have a rate limit of their own |
- * | is urgent: it works under a grant, or an urgent request has to wait for it (lock-order.js) | that of the urgent requests |
+ * | is urgent: it continues a grant or a wait, or an urgent one waits for it (lock-order.js) | that of the urgent requests |
  * | any other storage call | that of the storage, which has no rate limit for the session |
  * | any other | that of the other lock requests |
  * @format
@@ -15,12 +15,12 @@ import { isStorageCall } from "./lock-order.js";
 import { createSendWindow } from "./send-window.js";
 /** @import { Request } from "./requests.js" */
 
-/** Whether a request names a grant, or needs one. @param {Request} request */
-export function isUnderGrant(request) {
+/** Whether a request names a grant, needs one, or continues a wait. @param {Request} request */
+export function continuesWork(request) {
   const { op, fields } = request;
   if (op === "acquireLock") return false;
   const isGuardedWrite = isStorageCall(request) && !op.startsWith("get") && !!(fields.lockName ?? Object(fields).ticket);
-  return isGuardedWrite || !!fields.fencingToken || op === "commitLock" || op === "getTicket";
+  return isGuardedWrite || !!fields.fencingToken || ["commitLock", "getTicket", "changeWait", "askForLock"].includes(op);
 }
 
 /** @param {Request} request */

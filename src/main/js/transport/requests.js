@@ -26,7 +26,7 @@ import { deferred, ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLastCalls } from "./last-calls.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
-import { createPacing, isUnderGrant } from "./pacing.js";
+import { createPacing, continuesWork } from "./pacing.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
@@ -124,7 +124,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       .filter((request) => request.op === op && overlap(request.fields, ref))
       .sort((a, b) => a.serial - b.serial);
 
-  /** Makes a request urgent, because an urgent one has to wait for it. Only a grant makes work urgent. @param {Request} request */
+  /** Makes a request urgent, because an urgent one has to wait for it. A new acquire is never urgent. @param {Request} request */
   function hurry(request) {
     if (request.isUrgent || request.op === "acquireLock") return;
     pacing.remove(request);
@@ -163,7 +163,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const startedAt = now();
     /** @type {Request} */
     const request = { id, serial, op, fields, text, waitMs, startedAt, sends: 0, postponements: 0, mustArrive, ...deferred(), ...more };
-    request.isUrgent = isUnderGrant(request) || releasesSentAcquire(request);
+    request.isUrgent = continuesWork(request) || releasesSentAcquire(request);
     pending.add(request);
     byId.set(id, request);
     for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Set()).add(request));
@@ -359,9 +359,11 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
   };
 
-  /** Cancels the wait of this acquire, without affecting a later one. */
-  const cancel = (/** @type {Partial<Ref>} */ lock, /** @type {number} */ acquireId) =>
-    void start("cancelAcquire", { ...lockRefOf(lock), acquireId }).promise.catch(ignore);
+  /**
+   * Cancels the wait of this acquire, without affecting a later one.
+   * @param {Partial<Ref>} lock @param {number} acquireId @param {Partial<Request>} [more]
+   */
+  const cancel = (lock, acquireId, more) => void start("cancelAcquire", { ...lockRefOf(lock), acquireId }, more).promise.catch(ignore);
 
   /** Gives a request a new id, so that any reply to it belongs to its next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
@@ -395,7 +397,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     onReply,
     abandon,
     cancel,
-    ...createLastCalls({ all, transmit, abandon }, order),
+    ...createLastCalls({ all, transmit, abandon, cancel }, order),
     /** The request has reached no session that the client will use. @param {Request} request */
     markUnsent(request) {
       Object.assign(request, { sends: 0, sentAt: undefined });
