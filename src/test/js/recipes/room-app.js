@@ -32,7 +32,7 @@ const CLIENT = `
       this.addEventListener("message", () => (window.port = Number(new URL(url).port)));
     }
   }
-  export const rtm = new RTM({ url: urls, userId: query.get("user"), getToken, WebSocket: RecordedSocket });`;
+  export const rtm = new RTM({ url: urls, shuffleUrls: false, userId: query.get("user"), getToken, WebSocket: RecordedSocket });`;
 
 const ROUTES = {
   "/": () => PAGE,
