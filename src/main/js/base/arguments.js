@@ -4,7 +4,7 @@
  * strings, no unset options, and only requests that follow the service's rules (request-rules.js). The result is a copy, so the app cannot
  * change it later. A bad argument causes the error that the service would have sent.
  */
-import { TIMER_MS_MAX } from "./clock.js";
+import { TIMER_MS_MAX } from "./backoff.js";
 import { BUSY, RtmError, refusal } from "./errors.js";
 import { guardedListener } from "./events.js";
 import { lockRefOf, locksIn } from "./lock-ref.js";

@@ -7,6 +7,7 @@
  * dialog (`alert`, `print`) looks like a network outage. `latestJump` reports both, so that the caller can find out what has really
  * happened.
  */
+import { TIMER_MS_MAX } from "./backoff.js";
 
 /** @type {import("./internal.js").Runtime} */
 const runtime = globalThis;
@@ -34,9 +35,6 @@ export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
  * lock normally reads the clock more often than this.
  */
 const DIALOG_MS_MIN = 1000;
-
-/** The longest delay of `setTimeout`. With a longer one, the timer fires immediately. */
-export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const wallAheadMs = () => Date.now() - performance.now();
 

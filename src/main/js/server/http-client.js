@@ -4,8 +4,7 @@
  * idempotency key, so the request takes effect once.
  * @format
  */
-import { backoffMs } from "../base/backoff.js";
-import { TIMER_MS_MAX } from "../base/clock.js";
+import { TIMER_MS_MAX, backoffMs } from "../base/backoff.js";
 import { FAILED, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, isRetryable } from "../base/errors.js";
 import { tryTo } from "../base/storage.js";
 import { nodeUrlsOf, requireInteger } from "./arguments.js";

@@ -104,7 +104,7 @@ test("backend_worksWithRequire_andWithOnlyWebApis", async (context) => {
   const { outputFiles: [{ text }] } = await build({ stdin, bundle: true, platform: "browser", globalName: "server", write: false });
   const webApis = {
     AbortController, AbortSignal, CryptoKey, Headers, TextDecoder, TextEncoder, URL, Uint8Array, atob, btoa, clearTimeout, crypto, fetch,
-    performance, setTimeout, structuredClone,
+    setTimeout, structuredClone,
   };
   for (const server of [createRequire(import.meta.url)("rtm-locks/server"), runInNewContext(`${text}; server`, webApis)]) {
     const { loginToken, verifyTicket } = server.createBackend({ url, secret: SECRET });
