@@ -71,3 +71,8 @@
   step: Leave the option out where you want no guard
   differences:
     - "js.DocumentedAppTest document_isEditableOnlyForItsOwner() failed: *'fencingToken' is undefined*"
+
+- check: page-listings
+  step: update a test that looks for that text
+  differences:
+    - "browser.ReactExpressExampleTest twoUsers_loseNoText_despiteAFrozenTabAndARestartOfTheNode() failed: *You are offline.*"
