@@ -191,7 +191,8 @@ final class ClientCheck {
                 lock().put("owner", "check")
                         .put("ttl", TTL_SECONDS)
                         .put("fencingToken", fencingToken)
-                        .put("waitedMs", 0));
+                        .put("waitedMs", 0)
+                        .put("mode", "exclusive"));
     }
 
     private JsonObject expectLogin(Duration limit) throws Failure, InterruptedException {

@@ -132,20 +132,18 @@ class LimitScenarioTest {
 
         Neighbour(TestClient client) {
             this.client = client;
+            // A temporary lock would give up its room whenever it is free.
+            client.callSuccessfully("setLock", "channel", "neighbour", "lockName", "l");
             client.callSuccessfully("subscribe", "channel", "neighbour");
             seq = client.lockEvent("SNAPSHOT").getLong("seq");
         }
 
         void assertServed() {
             for (int i = 0; i < ROUNDS; i++) {
-                JsonObject grant =
-                        client.callSuccessfully("acquireLock", "channel", "neighbour", "lockName", "l", "create", true);
+                JsonObject grant = client.callSuccessfully("acquireLock", "channel", "neighbour", "lockName", "l");
                 assertThat(grant.getLong("fencingToken")).isGreaterThan(token);
                 token = grant.getLong("fencingToken");
                 client.callSuccessfully("releaseLock", "channel", "neighbour", "lockName", "l");
-                if (seq == 0) {
-                    assertNextEvent("SET");
-                }
                 assertNextEvent("ACQUIRED");
                 assertNextEvent("RELEASED");
             }
