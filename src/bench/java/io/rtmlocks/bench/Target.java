@@ -23,17 +23,16 @@ interface Target {
     }
 
     /** Three nodes of another lock service, behind their driver. */
-    record PeerTarget(String service) implements Target {
-        private static final int NODES = 3;
+    record PeerTarget(String service, int nodes) implements Target {
 
         @Override
         public String name() {
-            return service + "-" + NODES;
+            return nodes == 1 ? service : service + "-" + nodes;
         }
 
         @Override
         public Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws IOException {
-            PeerDriver process = stage.driver(name(), PeerDriver.command(service, NODES));
+            PeerDriver process = stage.driver(name(), PeerDriver.command(service, nodes));
             return seconds -> process.window(workload.driverCommand(), seconds);
         }
     }

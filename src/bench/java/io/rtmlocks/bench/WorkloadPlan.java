@@ -20,7 +20,7 @@ final class WorkloadPlan {
 
     private final List<Target> floor =
             List.of(new Target.ServiceTarget(new Program.TestProgram("floor", BaselineServer.class)));
-    private final List<Target> peers = List.of(new Target.PeerTarget("etcd"), new Target.PeerTarget("zookeeper"));
+    private final List<Target> peers = List.of(new Target.PeerTarget("etcd", 1), new Target.PeerTarget("etcd", 3), new Target.PeerTarget("zookeeper", 3));
     private final List<Target> nats =
             List.of(new Target.ServiceTarget(new Nats("nats", 1)), new Target.ServiceTarget(new Nats("nats-3", 3)));
     private final List<Target> inMemory = new ArrayList<>();
@@ -35,9 +35,9 @@ final class WorkloadPlan {
      */
     WorkloadPlan(Map<String, String> builds, List<String> selected) {
         builds.forEach(this::addTargets);
-        add(new Pairs("pairs-1", 1, 1), List.of(floor, inMemory, threeNodes, peers));
-        add(new Pairs("pairs-64", 64, 1), List.of(floor, inMemory, threeNodes, peers));
-        add(new Pairs("pairs-64x16", 64, 16), List.of(floor, inMemory, threeNodes));
+        add(new Pairs("pairs-1", 1, 1), List.of(floor, inMemory, onDisk, threeNodes, peers));
+        add(new Pairs("pairs-64", 64, 1), List.of(floor, inMemory, onDisk, threeNodes, peers));
+        add(new Pairs("pairs-64x16", 64, 16), List.of(floor, inMemory, onDisk, threeNodes, peers));
         add(new FirstMinute.OfNewCluster("first-minute"), List.of(threeNodes));
         add(new FirstMinute.OfRestartedNode("restarted-minute"), List.of(threeNodes));
         add(new HandOff("handoff-8", 8), List.of(floor, inMemory));
