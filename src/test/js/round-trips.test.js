@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How many round trips a distant user waits for (operating/performance.md), and what the shortcuts must not cost.
+ * How many round trips a distant user waits for (src/bench/README.md), and what the shortcuts must not cost.
  * @format
  */
 import assert from "node:assert/strict";
