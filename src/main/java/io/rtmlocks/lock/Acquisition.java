@@ -7,7 +7,6 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -132,9 +131,12 @@ final class Acquisition {
      * lease of the same user, is left out, because it already counts towards the user's limit.
      */
     private long countLocksNewToUser() {
-        if (context.knows(FormatVersion.OWN_LOCKS_COUNT_ONCE)) {
-            return locks.stream().filter(lock -> !isHeldByCaller(lock)).count();
-        }
+        return context.replay.countsOwnLocksTwice()
+                ? countLocksInReplay()
+                : locks.stream().filter(lock -> !isHeldByCaller(lock)).count();
+    }
+
+    private long countLocksInReplay() {
         if (request.hasList() && !LeaseConversion.isAskedBy(request, context)) {
             return locks.size();
         }
@@ -154,7 +156,7 @@ final class Acquisition {
     private boolean setLocks() {
         if (!request.newLock().create() && !request.newLock().keepsTemporary()) {
             for (Lock lock : locks) {
-                if (!(context.knows(FormatVersion.TEMPORARY_RENEWAL) && isHeldByCaller(lock))) {
+                if (!isHeldByCaller(lock) || context.replay.makesRenewedLocksPermanent()) {
                     lock.makePermanent(lock.creator, context);
                 }
             }

@@ -48,6 +48,7 @@ final class ApplyContext {
     @Nullable
     Revocation revocation;
 
+    final ReplayRules replay;
     private final int version;
     final List<Effect> effects = new ArrayList<>(4);
 
@@ -70,6 +71,7 @@ final class ApplyContext {
         this.journal = table.journal();
         this.callRecords = table.callRecords();
         this.blocks = table.blocks;
+        this.replay = new ReplayRules(table.version());
         this.version = table.version();
     }
 
@@ -81,15 +83,10 @@ final class ApplyContext {
         return version >= newVersion;
     }
 
-    /** Whether the table's format is at least {@link FormatVersion#EXPLICIT_GRANTS}. */
-    boolean hasExplicitGrants() {
-        return knows(FormatVersion.EXPLICIT_GRANTS);
-    }
-
     /** @return the mode to report in a reply; null if the table's format is too old to report one */
     @Nullable
     Mode modeOf(GrantTerms terms) {
-        if (!hasExplicitGrants()) {
+        if (replay.hasImplicitGrants()) {
             return null;
         }
         return terms.isShared() ? Mode.SHARED : Mode.EXCLUSIVE;
@@ -193,7 +190,7 @@ final class ApplyContext {
      */
     Settlement settlement() {
         if (settlement == null) {
-            settlement = hasExplicitGrants() ? new Settlement(this) : new LegacySettlement(this);
+            settlement = replay.hasImplicitGrants() ? new ReplayedSettlement(this) : new Settlement(this);
         }
         return settlement;
     }
@@ -221,7 +218,7 @@ final class ApplyContext {
 
     /** Whether the session belongs to an HTTP API call whose outcome is stored as a {@link CallRecord} instead of a cached reply. */
     boolean keepsRecordOf(Session session) {
-        return session.isCall() && knows(FormatVersion.CALL_RECORDS);
+        return session.isCall() && !replay.treatsCallsAsSessions();
     }
 
     CallEnds callEnds() {

@@ -202,7 +202,7 @@ final class Channel {
      */
     private static @Nullable String problemOfTicket(List<Grant> grants, Request.LockGuard guard, ApplyContext context) {
         boolean isOwned = grants.stream()
-                .limit(context.knows(FormatVersion.SHARED_GUARDS) ? grants.size() : 1)
+                .limit(context.replay.guardsByOldestGrant() ? 1 : grants.size())
                 .anyMatch(grant -> grant.fencingToken == guard.fencingToken()
                         && grant.session.userId.equals(guard.ticketUserId()));
         return isOwned

@@ -160,7 +160,7 @@ final class Channels {
             return Rejections.tooManyLocks(channel, context.limits);
         }
         for (Lock lock : newLocks) {
-            lock.creator = context.knows(FormatVersion.STATE_BUDGET) ? creator.userId : StateLedger.NOBODY;
+            lock.creator = context.replay.forgetsCreators() ? StateLedger.NOBODY : creator.userId;
             channel.add(lock);
         }
         update(channel, context.limits);

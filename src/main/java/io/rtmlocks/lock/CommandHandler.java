@@ -81,10 +81,10 @@ final class CommandHandler implements Command.Visitor {
     }
 
     private void executeCall(Command.ClientRequest command, Call call) {
-        if (context.knows(FormatVersion.CALL_RECORDS)) {
-            new Calls(command, call, context).execute();
+        if (context.replay.treatsCallsAsSessions()) {
+            new ReplayedCalls(command, call, context).execute();
         } else {
-            new Format15Calls(command, call, context).execute();
+            new Calls(command, call, context).execute();
         }
     }
 

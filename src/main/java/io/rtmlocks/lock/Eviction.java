@@ -6,7 +6,6 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +26,7 @@ final class Eviction {
      */
     static void ofUser(UserBlock block, Sessions sessions, ApplyContext context) {
         List<Session> evicted = new ArrayList<>(sessions.ofUser(block.userId()));
-        if (context.knows(FormatVersion.TAKER_EVICTION)) {
+        if (!context.replay.sparesDelegatedLeases()) {
             evicted.addAll(sessions.delegatedBy(block.userId()));
         }
         for (Session session : evicted) {

@@ -113,18 +113,18 @@ final class Grant {
 
     /** @return the value of {@code endsInMs} in replies: how much longer the grant can last at most, or 0 if there is no limit */
     long endsInMillis(ApplyContext context) {
-        return context.hasExplicitGrants() ? leftMillis(context.moment.monotonicMillis()) : 0;
+        return context.replay.hasImplicitGrants() ? 0 : leftMillis(context.moment.monotonicMillis());
     }
 
     void acquiredBy(long requestId, ApplyContext context) {
-        if (context.hasExplicitGrants() && requestId > acquireId) {
+        if (!context.replay.hasImplicitGrants() && requestId > acquireId) {
             acquireId = requestId;
             setAcquireReply(null);
         }
     }
 
     void noteAnswered(long requestId, ApplyContext context) {
-        if (context.knows(FormatVersion.RELEASES_ONCE)) {
+        if (!context.replay.repeatsReleases()) {
             answeredUpToId = Math.max(answeredUpToId, requestId);
         }
     }
@@ -142,7 +142,7 @@ final class Grant {
 
     /** Tells the gateway of an online session that the grant begins, ends, or has a longer ttl. */
     void reportHeld(boolean isHeld, ApplyContext context) {
-        if (context.hasExplicitGrants() && hasClient()) {
+        if (!context.replay.hasImplicitGrants() && hasClient()) {
             GrantRef ref = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
             context.effects.add(new Effect.GrantChanged(session.gateway, session.id, ref, isHeld, ttlSeconds));
         }

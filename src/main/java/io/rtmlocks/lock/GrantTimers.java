@@ -200,7 +200,7 @@ final class GrantTimers {
     private void applyLimit(ApplyContext context) {
         boolean hadEnd = holdEnd != null;
         startHold(Long.MAX_VALUE, context);
-        if (context.hasExplicitGrants() && (hadEnd || holdEnd != null)) {
+        if (!context.replay.hasImplicitGrants() && (hadEnd || holdEnd != null)) {
             grant.reportEnd(context);
         }
     }
@@ -223,12 +223,12 @@ final class GrantTimers {
     private void startLease(long holdMillisMax, ApplyContext context) {
         long holdMillis = Math.min(lockLimitMillis(), holdMillisMax);
         isEnding = true;
-        if (context.knows(FormatVersion.LEASE_CONVERSION)) {
-            leaseEnd = context.scheduleAfter(leaseMillis(context), dueAction());
-            setHoldEndOfLease(holdMillis, context);
-        } else {
+        if (context.replay.hasNoLeaseTimers()) {
             holdEnd = context.scheduleAfter(Math.min(holdMillis, leaseMillis(context)), dueAction());
+            return;
         }
+        leaseEnd = context.scheduleAfter(leaseMillis(context), dueAction());
+        setHoldEndOfLease(holdMillis, context);
     }
 
     /** Whether an extension could give the grant more time. */
@@ -240,7 +240,7 @@ final class GrantTimers {
     /** Extends the lease to at least this many seconds from now, as far as the lock's maximum hold time allows. */
     void extendLease(long seconds, ApplyContext context) {
         grant.setTerms(grant.terms.asLease(seconds, grant.terms.lease()));
-        if (!context.knows(FormatVersion.LEASE_CONVERSION)) {
+        if (context.replay.hasNoLeaseTimers()) {
             holdEnd = context.extend(holdEnd, Math.min(lockLimitMillis(), leaseMillis(context)));
             return;
         }
@@ -263,13 +263,13 @@ final class GrantTimers {
     }
 
     private void applyLimitToLease(ApplyContext context) {
-        if (context.knows(FormatVersion.LEASE_CONVERSION)) {
+        if (!context.replay.hasNoLeaseTimers()) {
             addMissingLeaseEnd(context);
             setHoldEndOfLease(Math.max(lockLimitMillis(), leftMillis(context.moment.monotonicMillis())), context);
         }
     }
 
-    /** Creates the lease timer for a lease from a format before {@link FormatVersion#LEASE_CONVERSION}, which has only the hold timer. */
+    /** Creates the lease timer for a lease from a format that {@linkplain ReplayRules#hasNoLeaseTimers had only the hold timer}. */
     private void addMissingLeaseEnd(ApplyContext context) {
         if (leaseEnd == null) {
             leaseEnd =

@@ -33,13 +33,12 @@ final class HoldChanges {
             } else if (context.journal.covers(grant.lock.channelKey(), grant.lock.name())) {
                 changes.add(Views.hold(grant, null));
             }
-        } else if (context.knows(FormatVersion.JOURNAL)) {
+        } else if (!context.replay.endsHoldsWithGrants()) {
             grant.holdStart = Views.holdStart(former);
             changes.removeIf(hold -> hold.end() != null
                     && hold.fencingToken() == former.fencingToken
                     && hold.channel().equals(former.lock.channelKey()));
         } else if (former.isKept()) {
-            // Formats without a journal cannot store when the hold began, so each grant counts as a separate hold.
             onEnded(former, LockEvent.Cause.LOGOUT);
         }
     }

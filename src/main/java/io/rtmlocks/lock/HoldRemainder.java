@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.version.FormatVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,7 @@ final class HoldRemainder {
         boolean staysWithUser = heir != null
                 && heir.session.userId.equals(grant.session.userId)
                 && lock.limits.maxHoldSeconds() != 0
-                && context.knows(FormatVersion.RELEASE_TO_OWN_USER);
+                && !context.replay.restartsHoldForOwnUser();
         if ((lock.limits.isFixed() || staysWithUser) && grant.timers != null && grant.timers.hasHoldLimit()) {
             cancel(lock, context);
             long leftMillis = Math.max(0, grant.holdLeftMillis(context.moment.monotonicMillis()));

@@ -6,7 +6,6 @@ import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
-import io.rtmlocks.lock.version.FormatVersion;
 
 /**
  * Passes locks from a user's pages or leases to a lease, and from a lease back to the user. In both directions, the lock is first
@@ -37,7 +36,7 @@ final class LeaseConversion {
         return request.terms().lease() != null
                 && request.takesOverAtOnce()
                 && !request.revokes()
-                && context.knows(FormatVersion.LEASE_CONVERSION);
+                && !context.replay.hasNoLeaseTimers();
     }
 
     /**

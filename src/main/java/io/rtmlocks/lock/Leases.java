@@ -12,7 +12,6 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +162,7 @@ final class Leases {
             return recorded.toRejection();
         }
         List<Effect.Loss> losses = holder == null ? List.of() : holder.pendingLosses;
-        String heldId = grants.isEmpty() || !context.knows(FormatVersion.CALL_RECORDS)
+        String heldId = grants.isEmpty() || context.replay.treatsCallsAsSessions()
                 ? ""
                 : leaseOf(grants).id();
         return losses.stream()

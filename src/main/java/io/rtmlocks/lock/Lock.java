@@ -435,7 +435,7 @@ final class Lock implements Deadline.Subject {
         long fencingToken = channel.nextToken(context);
         Grant grant = new Grant(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
         grant.previousToken = lastToken;
-        lastToken = context.knows(FormatVersion.GRANT_HISTORY) ? fencingToken : 0;
+        lastToken = context.replay.forgetsPreviousTokens() ? 0 : fencingToken;
         addGrant(grant);
         grant.acquiredBy(acquireId, context);
         grant.noteAnswered(session.replyCache.highestCachedRequestId(), context);

@@ -10,7 +10,6 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -239,12 +238,12 @@ final class Sessions {
                     new Effect.SessionTransferred(session.gateway, session.id, session.epoch, command.epoch()));
             boolean isSameNode =
                     GatewayAddress.nodeOf(session.gateway).equals(GatewayAddress.nodeOf(command.gateway()));
-            if (!isSameNode || !context.knows(FormatVersion.MOVES_WITHIN_A_NODE)) {
+            if (!isSameNode || context.replay.waitsAfterMovesWithinNode()) {
                 keepFor(Times.RETURN_MILLIS, session, context);
             }
         }
         goOnline(session, command.epoch(), command.gateway(), context);
-        if (context.hasExplicitGrants()) {
+        if (!context.replay.hasImplicitGrants()) {
             session.replyCache.renew(context.moment.monotonicMillis());
         }
     }
@@ -258,7 +257,7 @@ final class Sessions {
         if (wasOnline && session.epoch != attempt) {
             List<Call.Attempt> others = otherAttemptsWithout(attempt, session);
             others.add(new Call.Attempt(session.gateway, session.epoch));
-            if (others.size() > (context.knows(FormatVersion.CALL_RECORDS) ? OTHER_ATTEMPTS_MAX : 0)) {
+            if (others.size() > (context.replay.treatsCallsAsSessions() ? 0 : OTHER_ATTEMPTS_MAX)) {
                 Call.Attempt oldest = others.remove(0);
                 context.effects.add(
                         new Effect.SessionTransferred(oldest.gateway(), session.id, oldest.epoch(), attempt));
@@ -340,7 +339,7 @@ final class Sessions {
     }
 
     private static void keepFor(long millis, Session session, ApplyContext context) {
-        if (millis > 0 && context.knows(FormatVersion.RETURN_TIME)) {
+        if (millis > 0 && !context.replay.ignoresReturnTime()) {
             session.keepFor(millis, context.moment.monotonicMillis());
             session.ownedLocks.values().forEach(grant -> grant.extendAbsence(context));
             session.waiters.values().forEach(waiter -> waiter.extendAbsence(context));
@@ -359,7 +358,7 @@ final class Sessions {
             waiter.reject(Rejection.Cause.LOGOUT, "you logged out", context);
         }
         goOffline(session, context);
-        if (session.replyEnd == null && context.knows(FormatVersion.REPLY_EXPIRY)) {
+        if (session.replyEnd == null && !context.replay.keepsRepliesOfEndedSessions()) {
             session.replyEnd = context.scheduleAfter(context.limits.replyRetentionMillis(), replyEndAction(session));
         }
         for (Grant grant : session.presentGrants()) {
@@ -454,7 +453,7 @@ final class Sessions {
 
     private void forgetReplies(Session session, ApplyContext context) {
         int count = replies.clear(session);
-        forgottenReplies += context.knows(FormatVersion.REPLY_EXPIRY) ? count : 0;
+        forgottenReplies += context.replay.keepsRepliesOfEndedSessions() ? 0 : count;
     }
 
     /** How many cached replies were dropped because their session had ended, or to save memory. The number is not stored in snapshots. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * 5. sessions in the remaining cycles get DEADLOCK
  * </pre>
  */
-sealed class Settlement permits LegacySettlement {
+sealed class Settlement permits ReplayedSettlement {
 
     private static final Comparator<Effect.Deadlocked> REPORT_ORDER =
             Comparator.comparing(Effect.Deadlocked::sessionId).thenComparingLong(Effect.Deadlocked::requestId);
@@ -58,7 +58,7 @@ sealed class Settlement permits LegacySettlement {
 
     /**
      * Schedules the lock to be offered to its waiters at the end of the command. {@link #touch} normally does the same, but
-     * {@link LegacySettlement} overrides that method to grant at once.
+     * {@link ReplayedSettlement} overrides that method to grant at once.
      */
     final void grantLater(Lock lock) {
         if (locksToGrant.peekLast() != lock) {

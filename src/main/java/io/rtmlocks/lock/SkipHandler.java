@@ -38,7 +38,7 @@ final class SkipHandler implements Command.Visitor {
     SkipHandler(LockTable table, ApplyContext context) {
         this.table = table;
         this.context = context;
-        this.isRecorded = context.knows(FormatVersion.RECORDED_SKIPS);
+        this.isRecorded = !context.replay.forgetsSkips();
     }
 
     @Override
@@ -52,7 +52,7 @@ final class SkipHandler implements Command.Visitor {
         CommandHandler handler = new CommandHandler(table, context);
         boolean isKnownId =
                 session != null && command.isDeduplicated() && session.replyCache.get(caller.requestId()) != null;
-        if (session == null || (isKnownId && !context.knows(FormatVersion.STRICT_SKIPS))) {
+        if (session == null || (isKnownId && context.replay.executesSomeSkippedRequests())) {
             handler.clientRequest(command);
             return;
         }

@@ -133,7 +133,7 @@ public final class SkippedCommands {
 
     /** Records that the table is skipping its current command. */
     void add(Command command, LockTable table, ApplyContext context) {
-        if (!context.knows(FormatVersion.RECORDED_SKIPS)) {
+        if (context.replay.forgetsSkips()) {
             return;
         }
         unconfirmed.add(table.lastIndex());

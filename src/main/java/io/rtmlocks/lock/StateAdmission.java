@@ -8,7 +8,6 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TextBytes;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +114,7 @@ final class StateAdmission {
     private static boolean addsGrant(Request.AcquireLock request, Lock first, Session session, ApplyContext context) {
         String note = Objects.requireNonNullElse(request.terms().note(), "");
         boolean isRenewal = first.grantOf(session) != null;
-        if (request.hasList() && !context.knows(FormatVersion.LISTS_WITHOUT_ROOM)) {
+        if (request.hasList() && context.replay.needsRoomForOwnLists()) {
             return !isRenewal || !note.isEmpty();
         }
         for (String name : request.allLockNames()) {

@@ -76,7 +76,7 @@ final class Waiter {
                 new Waiter(session, locks, request.hasList(), context.requestId(), context.moment, request.terms());
         waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
-        if (context.hasExplicitGrants()) {
+        if (!context.replay.hasImplicitGrants()) {
             waiter.origin =
                     new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.revokes());
         }
@@ -125,7 +125,7 @@ final class Waiter {
 
     /** Puts the wait at the head of its queue, and begins to take the lock over. */
     void promote(Request.TakeOverTerms takeOver, ApplyContext context) {
-        isPromoted = context.hasExplicitGrants();
+        isPromoted = !context.replay.hasImplicitGrants();
         lock.queue.putBefore(this, other -> true);
         reportPosition(lock, 1, context);
         context.settlement().scheduleCycleCheck(lock);
@@ -348,7 +348,7 @@ final class Waiter {
     }
 
     LockView.QueuedRequest queuedRequest(Lock each, ApplyContext context) {
-        boolean isStated = context.hasExplicitGrants();
+        boolean isStated = !context.replay.hasImplicitGrants();
         long leftMillis = timeout == null ? 0 : Math.max(1, timeout.dueMillis() - context.moment.monotonicMillis());
         return new LockView.QueuedRequest(
                 each.channelKey(),

@@ -20,7 +20,7 @@
  *   <li>What does an owner have, and what keeps it alive? {@link Grant}, {@link Tenure}
  *   <li>In which order does the queue serve its waiters? {@link WaitQueue}, {@link LockRules}
  *   <li>What does an acquire do, for one lock or for several? {@link Acquisition}
- *   <li>What happens at the end of every command? {@link Settlement}; for old logs, {@link LegacySettlement}
+ *   <li>What happens at the end of every command? {@link Settlement}
  *   <li>Who waits for whom, and which cycles are resolved or reported as deadlocks? {@link WaitGraph}
  *   <li>How is a lock taken over, or moved to another session of its user? {@link TakeOver}
  *   <li>Who gets a moderated lock, and what can a host do with a queue? {@link Moderation}
@@ -39,6 +39,7 @@
  *   <li>What does a user lose in a sign-out? {@link Eviction}
  *   <li>When does a hold start and end? {@link HoldChanges}
  *   <li>What happens in place of a command that throws? {@link SkipHandler}
+ *   <li>Which rules apply only to the replay of an old log? {@link ReplayRules}
  *   <li>What does a restore keep? {@link BackupState}
  *   <li>What does a new leader do to the running deadlines? {@link LeaderClockChange}, {@link TableClock}
  *   <li>How does a snapshot stay consistent while commands are applied? {@link SnapshotScan}, {@link OpenScans}

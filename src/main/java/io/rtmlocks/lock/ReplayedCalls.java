@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * its reply and stays in the table for the call's retention time. Only one attempt of a call can wait, so a retry replaces the waiting
  * attempt.
  */
-final class Format15Calls {
+final class ReplayedCalls {
 
     private final Command.ClientRequest command;
     private final Caller caller;
@@ -27,7 +27,7 @@ final class Format15Calls {
 
     private final ApplyContext context;
 
-    Format15Calls(Command.ClientRequest command, Call call, ApplyContext context) {
+    ReplayedCalls(Command.ClientRequest command, Call call, ApplyContext context) {
         this.command = command;
         this.caller = command.caller();
         this.call = call;

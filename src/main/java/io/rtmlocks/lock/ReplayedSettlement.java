@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * applied. In those formats, waiters get their locks in the middle of the command (steps 1 to 3 of {@link Settlement}), and no waiter
  * overtakes others to resolve a cycle (step 4).
  */
-final class LegacySettlement extends Settlement {
+final class ReplayedSettlement extends Settlement {
 
-    LegacySettlement(ApplyContext context) {
+    ReplayedSettlement(ApplyContext context) {
         super(context);
     }
 
@@ -37,7 +37,7 @@ final class LegacySettlement extends Settlement {
 
     @Override
     void scheduleCycleCheck(Session session) {
-        if (context.knows(FormatVersion.DEADLOCK_EVENTS)) {
+        if (!context.replay.reportsNoDeadlocks()) {
             super.scheduleCycleCheck(session);
         }
     }
