@@ -130,8 +130,8 @@ final class Channel {
     /** Updates the {@link StateLedger} after a change to the storage, or to the user who is charged for the channel itself. */
     void recount() {
         if (countedItems != metadata.items()) {
-            metadata.items().forEach((name, item) -> countItem(name, item, 1));
-            countedItems.forEach((name, item) -> countItem(name, item, -1));
+            countItemsOnlyIn(metadata.items(), countedItems, 1);
+            countItemsOnlyIn(countedItems, metadata.items(), -1);
             countedItems = metadata.items();
         }
         countOverhead(-1);
@@ -141,10 +141,14 @@ final class Channel {
         totals.ledger.unused.recount(this);
     }
 
-    private void countItem(String name, Metadata.Item item, int sign) {
-        long change = sign * StateBytes.item(name, item);
-        totals.ledger.add(item.revision().author(), change);
-        totals.ledger.markPermanent(item.revision().author(), change);
+    private void countItemsOnlyIn(Map<String, Metadata.Item> items, Map<String, Metadata.Item> others, int sign) {
+        items.forEach((name, item) -> {
+            if (!item.equals(others.get(name))) {
+                long change = sign * StateBytes.item(name, item);
+                totals.ledger.add(item.revision().author(), change);
+                totals.ledger.markPermanent(item.revision().author(), change);
+            }
+        });
     }
 
     private void countOverhead(int sign) {

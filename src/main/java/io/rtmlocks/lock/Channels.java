@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import java.util.TreeSet;
+import java.util.NavigableSet;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
@@ -40,6 +42,9 @@ final class Channels {
     private final OrderedMap<ChannelKey, Channel> nonEmpty = new OrderedMap<>();
     private final OrderedMap<ChannelKey, Channel> empty = new OrderedMap<>();
 
+    /** The keys of {@link #nonEmpty}, so that a page of an operator's list need not visit the whole table. */
+    private final NavigableSet<ChannelKey> sortedKeys = new TreeSet<>();
+
     /** The highest event number or revision of an evicted channel, 0 before the first eviction. */
     long highestEvictedSeq;
 
@@ -65,6 +70,16 @@ final class Channels {
     @Nullable
     Channel getNonEmpty(ChannelKey key) {
         return nonEmpty.get(key);
+    }
+
+    /**
+     * @param from null for the first channel
+     * @return the first channel that is not empty, in the order of their keys; null for none
+     */
+    @Nullable
+    Channel firstNonEmpty(@Nullable ChannelKey from, boolean isInclusive) {
+        NavigableSet<ChannelKey> keys = from == null ? sortedKeys : sortedKeys.tailSet(from, isInclusive);
+        return keys.isEmpty() ? null : nonEmpty.get(keys.first());
     }
 
     /** @return null unless the session owns the lock */
@@ -102,11 +117,13 @@ final class Channels {
         channel.recount();
         if (channel.isEmpty()) {
             nonEmpty.remove(channel.key);
+            sortedKeys.remove(channel.key);
             if (empty.putIfAbsent(channel.key, channel)) {
                 countEmpty(StateBytes.channel(channel.key));
             }
             evictExcessEmpty(limits);
         } else if (nonEmpty.putIfAbsent(channel.key, channel)) {
+            sortedKeys.add(channel.key);
             removeEmpty(channel.key);
         }
     }

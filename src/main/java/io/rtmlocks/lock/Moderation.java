@@ -109,8 +109,7 @@ final class Moderation {
     }
 
     private static @Nullable Grant seatOf(String userId, Lock lock) {
-        return lock.grants.toList().stream()
-                .filter(grant -> isSeat(grant) && grant.session.userId.equals(userId))
+        return lock.grants.ofUser(userId).filter(Moderation::isSeat)
                 .findFirst()
                 .orElse(null);
     }

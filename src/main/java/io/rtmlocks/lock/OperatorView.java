@@ -11,7 +11,6 @@ import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Search;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Read access for operators. It shows more detail than clients get, but its reads do not go through the log, and are not ordered with the
- * commands. Every listing visits all entries, a slice at a time, but returns only a limited number of them.
+ * commands. A listing visits the channels in order, a slice at a time, until its page is full.
  */
 public final class OperatorView {
 
@@ -327,27 +326,36 @@ public final class OperatorView {
         private final ListQuery query;
         private final TextFilter text;
         private final BiConsumer<Channel, Listing> visitor;
-        private final Iterator<Channel> candidates;
         private final TreeMap<LockRef, Described> first = new TreeMap<>();
+        private @Nullable ChannelKey lastVisited;
 
         private Listing(ListQuery query, BiConsumer<Channel, Listing> visitor) {
             this.query = query;
             this.text = new TextFilter(query.text, query.isLoose);
             this.visitor = visitor;
-            this.candidates = query.channel == null
-                    ? table.channels.nonEmpty().iterator()
-                    : Stream.ofNullable(table.channels.getNonEmpty(query.channel))
-                            .iterator();
         }
 
         @Override
         public boolean searchSlice() {
-            for (int visited = 0; visited < ENTRIES_PER_SLICE && candidates.hasNext(); ) {
-                Channel channel = candidates.next();
+            for (int visited = 0; visited < ENTRIES_PER_SLICE; ) {
+                Channel channel = first.size() < query.entriesMax ? nextChannel() : null;
+                if (channel == null) {
+                    return true;
+                }
+                lastVisited = channel.key;
                 visitor.accept(channel, this);
                 visited += 1 + channel.locks.size() + channel.metadata.items().size() + text.waitersToVisit(channel);
             }
-            return !candidates.hasNext();
+            return false;
+        }
+
+        private @Nullable Channel nextChannel() {
+            if (query.channel != null) {
+                return lastVisited == null ? table.channels.getNonEmpty(query.channel) : null;
+            }
+            return lastVisited == null
+                    ? table.channels.firstNonEmpty(query.after == null ? null : query.after.channel(), true)
+                    : table.channels.firstNonEmpty(lastVisited, false);
         }
 
         private void offer(LockRef cursor, Supplier<Described> entry) {

@@ -36,9 +36,13 @@ final class StoredItems {
     private long majorRevision;
     private Map<String, Item> items;
 
+    /** The size of the items, as {@code limits.metadataBytes} counts it. */
+    private long bytes;
+
     StoredItems(long majorRevision, Map<String, Item> items) {
         this.majorRevision = majorRevision;
         this.items = items;
+        items.forEach((key, item) -> bytes += bytesOf(key, item));
     }
 
     long majorRevision() {
@@ -56,22 +60,25 @@ final class StoredItems {
         Map<String, Revision> newRevisions = new LinkedHashMap<>();
         List<Change> changes = Metadata.changesOf(request);
         Revision revision = new Revision(majorRevision + 1, utcMillis, author);
+        long newBytes = request.items() == null ? 0 : bytes;
         for (Change change : changes) {
             if (request.operation() == Operation.REMOVE_METADATA) {
-                newItems.remove(change.key());
+                newBytes -= bytesOf(change.key(), newItems.remove(change.key()));
             } else {
-                newItems.put(change.key(), new Item(change.value(), revision));
+                Item item = new Item(change.value(), revision);
+                newBytes += bytesOf(change.key(), item) - bytesOf(change.key(), newItems.put(change.key(), item));
                 newRevisions.put(change.key(), revision);
             }
         }
         Rejection outdated = checkRevisions(request, changes);
-        Rejection rejection = outdated == null ? checkSize(newItems, bytesMax) : outdated;
+        Rejection rejection = outdated == null ? checkSize(newItems.size(), newBytes, bytesMax) : outdated;
         if (rejection != null) {
             return Reply.Rejected.of(request, rejection);
         }
         if (!newRevisions.isEmpty() || newItems.size() < items.size()) {
             majorRevision++;
             items = Collections.unmodifiableMap(newItems);
+            bytes = newBytes;
         }
         return new Reply.MetadataWritten(
                 request.channel(), items.size(), majorRevision, Collections.unmodifiableMap(newRevisions));
@@ -81,6 +88,7 @@ final class StoredItems {
         if (!items.isEmpty()) {
             majorRevision++;
             items = Map.of();
+            bytes = 0;
         }
     }
 
@@ -111,12 +119,11 @@ final class StoredItems {
      * Rejects a write that would exceed the limits. If the storage is already too large because a limit was lowered, a write is still
      * accepted as long as it does not make the storage larger.
      */
-    private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
-        if (newItems.size() > Metadata.KEYS_MAX && newItems.size() > items.size()) {
-            return Metadata.tooManyKeys(newItems.size());
+    private @Nullable Rejection checkSize(int newCount, long newBytes, int bytesMax) {
+        if (newCount > Metadata.KEYS_MAX && newCount > items.size()) {
+            return Metadata.tooManyKeys(newCount);
         }
-        long bytes = bytes(newItems);
-        return bytes > bytesMax && bytes > bytes(items) ? Metadata.tooLarge(bytes, bytesMax) : null;
+        return newBytes > bytesMax && newBytes > bytes ? Metadata.tooLarge(newBytes, bytesMax) : null;
     }
 
     /** Estimates how much heap is needed to send all items to clients. */
@@ -127,10 +134,7 @@ final class StoredItems {
                 .sum();
     }
 
-    private static long bytes(Map<String, Item> items) {
-        return items.entrySet().stream()
-                .mapToLong(
-                        entry -> Metadata.bytes(entry.getKey(), entry.getValue().value()))
-                .sum();
+    private static long bytesOf(String key, @Nullable Item item) {
+        return item == null ? 0 : Metadata.bytes(key, item.value());
     }
 }

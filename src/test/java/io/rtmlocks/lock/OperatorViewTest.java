@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.model.LockRef;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Caller;
@@ -211,23 +212,45 @@ class OperatorViewTest {
     }
 
     @Test
-    void largeTable_isListedInSlicesWhileItChanges() {
-        apply(new Command.SessionOnline("s", 1, "u", "g"));
-        for (int i = 3_000; i > 0; i--) {
-            request(Requests.acquire(channel(i), "l"));
-            request(Requests.release(channel(i), "l"));
-        }
+    void largeTable_isSearchedInSlicesWhileItChanges() {
+        createChannels(3_000);
         OperatorView.Listing listing =
-                view.locks(new OperatorView.ListQuery(null, "", false, false, Selection.ALL, null, 2));
+                view.locks(new OperatorView.ListQuery(null, "c299", false, false, Selection.ALL, null, 2));
 
         assertThat(listing.searchSlice()).isFalse();
-        request(new Request.RemoveLock(channel(2_000), "l", false));
-        request(new Request.RemoveLock(channel(1), "l", false));
+        request(new Request.RemoveLock(channel(1_000), "l", false));
+        request(new Request.RemoveLock(channel(2_990), "l", false));
         assertThat(listing.searchSlice()).isFalse();
         assertThat(listing.searchSlice()).isTrue();
 
-        assertThat(listing.entries())
-                .map(entry -> ((OperatorView.LockSummary) entry).channel())
-                .containsExactly(channel(2), channel(3));
+        assertThat(positionsOf(listing)).map(LockRef::channel).containsExactly(channel(2_991), channel(2_992));
+    }
+
+    @Test
+    void pageOfALargeTable_visitsOnlyItsOwnChannels() {
+        createChannels(3_000);
+        set(channel(1_500), "m", false);
+        set(channel(1_501), "a", false);
+        LockRef after = new LockRef(channel(1_500), "l");
+        OperatorView.Listing listing =
+                view.locks(new OperatorView.ListQuery(null, "", false, false, Selection.ALL, after, 2));
+
+        assertThat(listing.searchSlice()).isTrue();
+        assertThat(positionsOf(listing))
+                .containsExactly(new LockRef(channel(1_500), "m"), new LockRef(channel(1_501), "a"));
+    }
+
+    private void createChannels(int count) {
+        apply(new Command.SessionOnline("s", 1, "u", "g"));
+        for (int i = count; i > 0; i--) {
+            request(Requests.acquire(channel(i), "l"));
+            request(Requests.release(channel(i), "l"));
+        }
+    }
+
+    private static List<LockRef> positionsOf(OperatorView.Listing listing) {
+        return listing.entries().stream()
+                .map(entry -> ((OperatorView.Listed) entry).position())
+                .toList();
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -74,6 +76,9 @@ public final class ChannelFeed {
     /** How many subscribers get each kind of event. The other gateways of the node read it. */
     private final AtomicIntegerArray receiversByKind = new AtomicIntegerArray(EventKind.values().length);
 
+    /** How many subscribers get the whole storage after each change. The other gateways of the node read it. */
+    private final AtomicInteger wholeStorageReceivers = new AtomicInteger();
+
     /** The subscribers that the pending read serves. Those that arrive after it was sent are in {@link #waiting}. */
     private final Set<Subscriber> asked = new LinkedHashSet<>(2);
 
@@ -136,6 +141,14 @@ public final class ChannelFeed {
                 receiversByKind.addAndGet(kind.ordinal(), change);
             }
         }
+        if (options.includes(EventKind.STORAGE) && !options.form().withChanges()) {
+            wholeStorageReceivers.addAndGet(change);
+        }
+    }
+
+    /** Thread-safe. */
+    boolean sendsWholeStorage() {
+        return wholeStorageReceivers.get() > 0;
     }
 
     /** The number of subscribers that get this kind of event. Thread-safe. */
@@ -151,23 +164,30 @@ public final class ChannelFeed {
      * @return the units of work that this gateway charges the event's publisher
      */
     int onEvent(Effect.Published event, long committedNanos) {
-        String text = FrameWriter.event(event);
-        if (event instanceof StorageEvent storage) {
-            onStorageEvent(storage, text, committedNanos);
-        } else {
-            fanOuts.values().forEach(fanOut -> fanOut.publish(event, text, committedNanos));
-        }
-        return services.nodeFeeds.costAt(this, event, text.length());
+        int length = event instanceof StorageEvent storage
+                ? publishStorage(storage, committedNanos)
+                : publish(event, options -> true, committedNanos);
+        return services.nodeFeeds.costAt(this, event, length);
     }
 
-    private void onStorageEvent(StorageEvent whole, String wholeText, long committedNanos) {
+    /** @return the length of the whole storage. Its publisher pays for that even if it only went from the shard to this gateway */
+    private int publishStorage(StorageEvent whole, long committedNanos) {
         subscribers.forEach(subscriber -> subscriber.onStorageChanged(whole));
-        Effect.Published changes = whole.asChanges();
-        String changesText = FrameWriter.event(changes);
+        publish(whole.asChanges(), options -> options.form().withChanges(), committedNanos);
+        return services.nodeFeeds.sendsWholeStorage(channel)
+                ? publish(whole, options -> !options.form().withChanges(), committedNanos)
+                : whole.textLength();
+    }
+
+    /** @return the length of the event's frame */
+    private int publish(Effect.Published event, Predicate<Subscriber.Options> isReceiver, long committedNanos) {
+        String text = FrameWriter.event(event);
         fanOuts.forEach((options, fanOut) -> {
-            boolean withChanges = options.form().withChanges();
-            fanOut.publish(withChanges ? changes : whole, withChanges ? changesText : wholeText, committedNanos);
+            if (isReceiver.test(options)) {
+                fanOut.publish(event, text, committedNanos);
+            }
         });
+        return text.length();
     }
 
     // Snapshots

@@ -52,6 +52,11 @@ public final class NodeFeeds {
         });
     }
 
+    /** Whether any subscriber at this node gets the channel's whole storage after each change. */
+    boolean sendsWholeStorage(ChannelKey channel) {
+        return byChannel.getOrDefault(channel, List.of()).stream().anyMatch(ChannelFeed::sendsWholeStorage);
+    }
+
     /**
      * The cost that the given feed charges to an event's publisher. Several gateways of the node may get the same event. So that it is
      * charged only once, the first feed with receivers charges for the receivers of all feeds, and the other feeds charge nothing.

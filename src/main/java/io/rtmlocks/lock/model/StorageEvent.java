@@ -24,6 +24,15 @@ public record StorageEvent(
         return new StorageEvent(true, channel, majorRevision, items, "", utcMillis, List.of());
     }
 
+    /** The number of characters in the keys, values and authors of all items. */
+    public int textLength() {
+        return items.entrySet().stream()
+                .mapToInt(item -> item.getKey().length()
+                        + item.getValue().value().length()
+                        + item.getValue().revision().author().length())
+                .sum();
+    }
+
     /** The event for subscribers that keep a copy of the storage. It is this one if the change is unknown, or has emptied the storage. */
     public Effect.Published asChanges() {
         Map<String, Metadata.Item> written = new LinkedHashMap<>();
