@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Writes the listings of a guide into the current folder, and bundles them with page.js. `EditorListingsTest` passes the guide's path.
+ * Writes the listings of a guide into the current folder, which has the examples, and bundles page.js. `EditorListingsTest` passes the
+ * guide's path.
  * @format
  */
 import { readFileSync, writeFileSync } from "node:fs";

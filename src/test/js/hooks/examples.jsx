@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A page around the examples of react-and-vue.md, for `HookExamplesTest`. */
+/** A page around the examples for React, for `HookExamplesTest`. */
 import { StrictMode, useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./App.js";

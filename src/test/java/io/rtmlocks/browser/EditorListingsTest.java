@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the listings of edit-a-record.md as printed, with the real libraries. A round trip to the node or the backend takes 200 ms. */
+/**
+ * Runs the files of {@code src/examples/editors} and the Vue listing of lock-a-document.md, with the real libraries. A round trip to the
+ * node or the backend takes 200 ms.
+ */
 @Tag(Tags.BROWSER)
 @Tag(Tags.EXTERNAL)
 class EditorListingsTest {
@@ -53,7 +56,7 @@ class EditorListingsTest {
 
     @BeforeAll
     static void bundle() throws Exception {
-        NpmPackages.bundleEditors(Path.of("src/docs/guides/edit-a-record.md"));
+        NpmPackages.bundleEditors(Path.of("src/docs/guides/lock-a-document.md"));
     }
 
     @AfterEach

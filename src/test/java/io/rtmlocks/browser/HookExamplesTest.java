@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples for React in react-and-vue.md, on a real node, as users see them in browser windows of their own. */
+/** The examples for React in the manual, on a real node, as users see them in browser windows of their own. */
 @Tag(Tags.BROWSER)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HookExamplesTest {

@@ -97,6 +97,8 @@ final class NpmPackages {
     static void bundleEditors(Path guide) throws IOException, InterruptedException {
         Path sources = Path.of("src").toAbsolutePath();
         run(EDITORS, List.of("cp", "-R", sources + "/test/js/editors/.", "."));
+        run(EDITORS, List.of("cp", "-R", sources + "/examples/editors/.", "."));
+        run(EDITORS, List.of("cp", sources + "/examples/react-express/page/RichText.jsx", "."));
         run(EDITORS, INSTALL);
         run(EDITORS, List.of("cp", "-R", sources + "/main/js/.", "node_modules/rtm-locks"));
         run(EDITORS, List.of("node", "build.js", guide.toAbsolutePath().toString()));

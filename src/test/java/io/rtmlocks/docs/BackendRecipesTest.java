@@ -48,8 +48,7 @@ class BackendRecipesTest {
         Files.writeString(
                 app.resolve("daily-report.js"),
                 JavaExamples.code("src/docs/guides/leases.md", "js", "// daily-report.js"));
-        Files.writeString(
-                app.resolve("seats.js"), JavaExamples.code("src/docs/guides/reserve-seats.md", "js", "// seats.js"));
+        Files.writeString(app.resolve("seats.js"), JavaExamples.code("src/docs/guides/leases.md", "js", "// seats.js"));
         Files.writeString(
                 app.resolve("rooms.js"), JavaExamples.code("src/docs/guides/run-a-room.md", "js", "// rooms.js"));
         String sdk = Path.of("src/main/js").toAbsolutePath().toString();

@@ -14,13 +14,10 @@ class ExampleListingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "react-and-vue.md,        react-express/page/Editor.jsx",
-        "react-and-vue.md,        react-express/page/Row.jsx",
+        "lock-a-document.md,      react-express/page/Editor.jsx",
         "login-tokens.md,         react-express/server/lock-service.js",
         "protect-your-writes.md,  react-express/server/documents.js",
         "protect-your-writes.md,  react-express/server/schema.sql",
-        "edit-a-record.md,        react-express/page/RichText.jsx",
-        "leases.md,               python/locks.py",
         "webhooks.md,             python/hooks.py",
         "../../../README.md,      browser/Note.jsx",
     })

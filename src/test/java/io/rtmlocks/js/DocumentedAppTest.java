@@ -27,11 +27,10 @@ class DocumentedAppTest {
     private static final List<String> READMES = List.of("README.md", "src/main/js/README.md");
     private static final List<String> GUIDES = List.of(
             "install-the-sdk.md",
+            "take-a-lock.md",
             "lock-a-document.md",
-            "react-and-vue.md",
             "show-presence.md",
             "hand-over-a-lock.md",
-            "reserve-seats.md",
             "leases.md",
             "run-a-room.md",
             "shared-and-multiple-locks.md",
@@ -321,6 +320,21 @@ class DocumentedAppTest {
             await service.stop();
             """;
 
+    private static final String CAMERA = """
+            const { controlCamera } = await import("./camera.js");
+            const bob = await service.login("bob");
+            const camera = { channel: "studio", lockName: "camera", create: true };
+            const giveUp = controlCamera({ set disabled(isDisabled) { told.push(isDisabled); } });
+            await service.advance(1000);
+            await service.revoke(camera);
+            await service.advance(5000);
+            giveUp();
+            await service.advance(1000);
+            assert.deepEqual(told, [false, true, false, true]);
+            await bob.lock.acquireLock(camera);
+            await service.stop();
+            """;
+
     private static final String ASK = """
             const { openMinutes } = await import("./ask.js");
             const [bob, carol] = [await service.login("bob"), await service.login("carol")];
@@ -451,6 +465,7 @@ class DocumentedAppTest {
         for (String example : TEST_EXAMPLES) {
             files.add(Files.copy(Path.of("src/examples/testing", example), app.resolve(example)));
         }
+        files.add(Files.copy(ExampleApp.ROW, app.resolve(ExampleApp.ROW.getFileName())));
         Files.writeString(app.resolve("db.d.ts"), "export const db: any;");
     }
 
@@ -551,6 +566,11 @@ class DocumentedAppTest {
     @Test
     void publish_givesUpWhileSomebodyElseHoldsTheLock() throws Exception {
         assertPasses(PAGE + PUBLISH);
+    }
+
+    @Test
+    void camera_isRegainedAfterARevocation_untilItIsGivenUp() throws Exception {
+        assertPasses(PAGE + CAMERA);
     }
 
     @Test

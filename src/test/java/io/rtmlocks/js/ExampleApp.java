@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 
 /** The examples for React, as a browser without a bundler runs them, and the libraries that they take from npm. */
 public final class ExampleApp {
+    static final Path ROW = Path.of("src/examples/react-express/page/Row.jsx");
+
     private static final Path LIBRARIES = Path.of("target/libraries");
     private static final String ESBUILD = "target/node/esbuild";
     private static final Path PAGE = Path.of("src/test/js/hooks/examples.jsx");
@@ -35,8 +37,9 @@ public final class ExampleApp {
     /** @return the source of each example by its file name */
     public static Map<String, String> examples() throws IOException {
         Map<String, String> sources = browserExamples();
+        sources.put(ROW.getFileName().toString(), Files.readString(ROW));
         sources.replaceAll((name, code) -> withoutBackend(code));
-        for (String guide : List.of("install-the-sdk.md", "lock-a-document.md", "react-and-vue.md")) {
+        for (String guide : List.of("install-the-sdk.md", "lock-a-document.md")) {
             Matcher blocks = BLOCK.matcher(Files.readString(Path.of("src/docs/guides", guide)));
             while (blocks.find()) {
                 sources.put(blocks.group(1), withoutBackend(blocks.group(2)));

@@ -157,7 +157,7 @@ class OnSaleIT {
     private Page openHall(BrowserContext window, GuideShop shop) throws IOException {
         String node = "127.0.0.1:" + nodes.get(STEADY).webPort();
         Files.writeString(folder.resolve("hall.js"), Files.readString(Path.of("src/examples/browser/hall.js")));
-        String payment = JavaExamples.code("src/docs/guides/reserve-seats.md", "js", "// payment.js");
+        String payment = JavaExamples.code("src/docs/guides/leases.md", "js", "// payment.js");
         Files.writeString(folder.resolve("payment.js"), payment);
         Files.writeString(folder.resolve("locks.js"), """
                 import RTM from "rtm-locks";
