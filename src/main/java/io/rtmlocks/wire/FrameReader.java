@@ -66,15 +66,6 @@ final class FrameReader {
      * @return null, or a sentence that says why the text is not a JSON object; {@code fields} then has the fields before the error
      */
     static @Nullable String read(String text, Map<String, Object> fields) {
-        if (PlainFrameReader.read(text, fields)) {
-            return null;
-        }
-        fields.clear();
-        return parse(text, fields);
-    }
-
-    /** Like {@link #read}, but always uses the JSON parser. */
-    static @Nullable String parse(String text, Map<String, Object> fields) {
         try (JsonParser parser = JSON.createParser(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return isNothing(parser) ? null : "a frame must be a single JSON object";

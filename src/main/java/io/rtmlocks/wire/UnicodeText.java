@@ -16,12 +16,22 @@ public final class UnicodeText {
 
     /** Replaces each unpaired surrogate with U+FFFD, which keeps the length. */
     public static String wellFormed(String text) {
-        if (text.codePoints().noneMatch(UnicodeText::isSurrogate)) {
+        if (!hasSurrogates(text)) {
             return text;
         }
         StringBuilder repaired = new StringBuilder(text.length());
         text.codePoints().forEach(each -> repaired.appendCodePoint(isSurrogate(each) ? REPLACEMENT : each));
         return repaired.toString();
+    }
+
+    /** Runs for every string of every frame, so it allocates nothing. */
+    private static boolean hasSurrogates(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isSurrogate(int codePoint) {

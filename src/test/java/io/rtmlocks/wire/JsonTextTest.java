@@ -50,6 +50,14 @@ class JsonTextTest {
     }
 
     @Test
+    void unpairedSurrogate_isReplacedInValuesAndKeys() {
+        Map<String, Described> map = Map.of("\udc00", out -> {});
+
+        assertThat(JsonText.of(out -> out.text("t", "🔒\ud83d").map("m", map)))
+                .isEqualTo("{\"t\":\"\\uD83D\\uDD12\\uFFFD\",\"m\":{\"\\uFFFD\":{}}}");
+    }
+
+    @Test
     void nestedOrFailedWrite_doesNotAffectOuterText() {
         Described failing = out -> {
             throw new IllegalStateException("no value");
