@@ -40,44 +40,48 @@ class TutorialTest {
     void notepad_worksAsEachStepSays() throws IOException {
         saveCodeBlocks(1);
         Page alice = open("");
-        assertThat(alice.locator("#status")).hasText("You have the lock, alice");
+        assertStatus(alice, "Editing");
         assertThat(alice.locator("#text")).isEnabled();
         Page bob = open("?user=bob");
-        assertThat(bob.locator("#status")).hasText("Waiting for the lock");
+        assertStatus(bob, "Waiting");
         assertThat(bob.locator("#text")).isDisabled();
+        click(alice, "Release");
+        assertStatus(bob, "Editing");
+        assertStatus(alice, "Read only");
+        click(alice, "Acquire");
+        assertStatus(alice, "Waiting");
 
         saveCodeBlocks(2);
-        reload(alice, "alice is editing");
-        reload(bob, "alice is editing");
-
-        reload(alice, "alice is editing");
-        assertThat(alice.locator("#status")).hasText("You have the lock, alice");
-        alice.close(new Page.CloseOptions().setRunBeforeUnload(true));
-        assertThat(bob.locator("#status")).hasText("You have the lock, bob");
-        alice = open("");
-        assertThat(alice.locator("#owner")).hasText("bob is editing");
+        reload(alice, "Waiting");
+        reload(bob, "Editing");
+        click(alice, "List");
+        assertLogged(alice, "notes: bob");
+        bob.close(new Page.CloseOptions().setRunBeforeUnload(true));
+        assertLogged(alice, "ACQUIRED alice");
+        assertStatus(alice, "Editing");
+        bob = open("?user=bob");
+        assertStatus(bob, "Waiting");
 
         saveCodeBlocks(3);
-        reload(alice, "bob is editing");
-        reload(bob, "bob is editing");
-        bob.fill("#text", "Buy milk");
-        alice.click("#take-over");
-        assertThat(alice.locator("#text")).hasValue("Buy milk");
+        reload(alice, "Editing");
+        reload(bob, "Waiting");
+        // The storage's snapshot replaces the text. It has arrived once a later request has been answered.
+        assertThat(alice.locator("#buttons")).containsText("Save");
+        click(alice, "List");
+        assertLogged(alice, "notes: alice");
+        alice.fill("#text", "Buy milk");
+        click(alice, "Save");
+        assertThat(bob.locator("#text")).hasValue("Buy milk");
+        click(bob, "Revoke");
+        assertStatus(bob, "Editing");
+        assertStatus(alice, "Read only");
+        click(alice, "Save");
+        assertLogged(alice, "Save failed: ");
 
-        saveCodeBlocks(4);
-        reload(alice, "alice is editing");
-        assertThat(alice.locator("#text")).isEnabled();
-        reload(bob, "alice is editing");
-        bob.click("#take-over");
-        bob.fill("#text", "Buy bread");
-        alice.click("#late");
-        assertThat(alice.locator("#result")).containsText("Not saved: ");
-        bob.click("#late");
-        assertThat(bob.locator("#result")).hasText("Saved.");
-
-        reload(alice, "bob is editing");
-        reload(bob, "bob is editing");
-        assertThat(bob.locator("#text")).hasValue("Buy bread");
+        click(bob, "Remove");
+        assertStatus(bob, "Read only");
+        assertLogged(alice, "REMOVED");
+        assertLogged(bob, "REMOVED");
     }
 
     /** The first block is the page, and each further one goes to the end of its script. */
@@ -97,8 +101,21 @@ class TutorialTest {
         return page;
     }
 
-    private static void reload(Page page, String expectedOwnerLine) {
+    private static void reload(Page page, String expectedStatus) {
         page.reload();
-        assertThat(page.locator("#owner")).hasText(expectedOwnerLine);
+        assertStatus(page, expectedStatus);
+        assertLogged(page, "SNAPSHOT");
+    }
+
+    private static void click(Page page, String label) {
+        page.click("button:text-is('" + label + "')");
+    }
+
+    private static void assertStatus(Page page, String status) {
+        assertThat(page.locator("#status")).hasText(status);
+    }
+
+    private static void assertLogged(Page page, String text) {
+        assertThat(page.locator("#log")).containsText(text);
     }
 }

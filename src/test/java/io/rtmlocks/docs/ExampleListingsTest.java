@@ -19,7 +19,6 @@ class ExampleListingsTest {
         "protect-your-writes.md,  react-express/server/documents.js",
         "protect-your-writes.md,  react-express/server/schema.sql",
         "webhooks.md,             python/hooks.py",
-        "../../../README.md,      browser/Note.jsx",
     })
     void guide_showsTheFile(String guide, String example) throws IOException {
         String code = Files.readString(Path.of("src/examples", example)).replaceFirst(".* SPDX.*\n", "");

@@ -47,7 +47,7 @@ class JavaClientPageTest {
 
     @Test
     void asynchronousProgram_runsUnderTheLock() throws Exception {
-        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class Shipping");
+        String code = Files.readString(Path.of("src/examples/java-client/Shipping.java"));
         JavaExamples.compile(directory, "Shipping", code, System.getProperty("java.class.path"));
         try (RunningNode node = RunningNode.with();
                 LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null);

@@ -38,7 +38,7 @@ class DocumentedAppTest {
             "login-tokens.md",
             "protect-your-writes.md",
             "test-your-app.md");
-    private static final List<String> TEST_EXAMPLES = List.of("outage.test.js", "own-client.test.js");
+    private static final List<String> TEST_EXAMPLES = List.of("rights.test.js", "outage.test.js", "own-client.test.js");
     private static final Pattern CODE = Pattern.compile("(?s)```jsx?\n(.*?)```|<script[^>]*>(.*?)</script>");
     private static final Pattern FILE_NAME = Pattern.compile("^// ([\\w.-]+\\.jsx?)\\b");
 
