@@ -11,7 +11,7 @@
     - metric rtm_idempotency_key_seconds
 
 - check: names
-  step: The log event `tokens-unrestricted` is gone
+  step: and `tokens-unrestricted`
   differences:
     - log event tokens-unrestricted
 

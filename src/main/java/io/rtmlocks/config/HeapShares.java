@@ -3,7 +3,7 @@ package io.rtmlocks.config;
 
 /**
  * Divides a node's heap among everything that clients can make the node keep in memory. The shares add up to the size of the heap, so the
- * node does not run out of memory even if all of them are full at once. The manual has the same figures in capacity.md.
+ * node does not run out of memory even if all of them are full at once. The manual has the same figures in architecture.md.
  */
 public record HeapShares(long heapBytes) {
 

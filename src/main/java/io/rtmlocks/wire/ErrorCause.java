@@ -226,8 +226,8 @@ public enum ErrorCause {
      */
     NO_SUCH_KEY,
     /**
-     * The service has too much work or too many [large replies](../operating/capacity.md#large-replies) under way, or a node's
-     * [memory for connections](../operating/capacity.md#when-the-connections-share-is-full) is full. Try again with backoff.
+     * The service has too much work or too many large replies under way, or a node's
+     * [memory for connections](../operating/capacity.md#memory-and-heap-size) is full. Try again with backoff.
      *
      * <p>{@link ErrorCode#UNAVAILABLE}, {@link ErrorCode#STORAGE_UNAVAILABLE}
      */

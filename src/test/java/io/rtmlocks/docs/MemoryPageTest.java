@@ -9,14 +9,14 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of capacity.md has the shares that a node uses, and they fit into the heap. {@code MemoryBudgetIT} fills a real node. */
+/** architecture.md has the shares that a node uses, and they fit into the heap. {@code MemoryBudgetIT} fills a real node. */
 class MemoryPageTest {
 
     @ParameterizedTest
     @CsvSource({"256, 3", "512, 4", "4096, 5"})
     void shares_areThoseOfANodeAndAddUpToItsHeap(long heapMiB, int column) {
         HeapShares shares = new HeapShares(heapMiB << 20);
-        MarkdownPage page = MarkdownPage.read("src/docs/operating/capacity.md");
+        MarkdownPage page = MarkdownPage.read("src/docs/internals/architecture.md");
         List<Long> figures = page.tableRows("Shares of the heap").stream()
                 .map(row -> Long.valueOf(row.get(column).strip()))
                 .toList();

@@ -201,6 +201,7 @@ final class OperatorRun {
     private void upgrade() throws Exception {
         write(NODE_A, "alice", "room", "before the upgrade");
         onEach(CLUSTER, "upgrade", "--strip-components");
+        expect(on(NODE_A, "upgrade", "config check"), "The configuration is valid.");
         on(NODE_A, "upgrade", "export");
         // One node gets a new runtime instead.
         on("node-c", "upgrade", "replace-runtime");
