@@ -1196,7 +1196,7 @@
               <!-- For HazelcastUpgradeSuite, CoverageFuzzSuite and ArchiveIT.
                    If you move Hazelcast to another minor version, put the old version here, and run `.ci/deep upgrade`. RollingUpgradeIT
                    can then no longer upgrade from the previous release's jar. Announce the short stop at the top of
-                   src/docs/operating/upgrade.md and in its table of releases. -->
+                   src/docs/operating/upgrade.md and in the changelog. -->
               <execution>
                 <id>other-jars</id>
                 <phase>${fixtures.phase}</phase>
