@@ -43,8 +43,7 @@ final class Grant {
 
     /**
      * An upper bound on the ids of the session's release requests for this lock that have been answered. A release with a higher id is
-     * therefore not a retry, and is safe to execute even if the reply cache has evicted entries. Always 0 in formats before
-     * {@link FormatVersion#RELEASES_ONCE}.
+     * therefore not a retry, and is safe to execute even if the reply cache has evicted entries. Always 0 in formats before 16.
      */
     long answeredUpToId;
 

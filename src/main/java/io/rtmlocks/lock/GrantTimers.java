@@ -4,7 +4,6 @@ package io.rtmlocks.lock;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Neither an extension nor a new limit makes a lease end earlier, so a lease never expires before a time that a reply has reported. A
- * lease from before {@link FormatVersion#LEASE_CONVERSION} uses the hold timer for both purposes. It gets a separate lease timer when it is
+ * lease from before format 16 uses the hold timer for both purposes. It gets a separate lease timer when it is
  * next extended, or when the lock's limit changes.
  *
  * <p>Do not change the order in which the timers are scheduled. It determines the serial number of each {@link Deadline}, on which all
