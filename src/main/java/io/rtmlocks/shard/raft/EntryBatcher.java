@@ -32,6 +32,9 @@ final class EntryBatcher {
     /** Whether the batcher is waiting for a round to start, or for its entry to be committed. */
     private boolean isInRound;
 
+    /** Whether it is waiting for a round that it has not asked to start. */
+    private boolean isPatient;
+
     EntryBatcher(RaftNode node, RaftSettings settings, RaftPorts ports, ScaledExecutor tasks, Listener listener) {
         this.node = node;
         this.settings = settings;
@@ -51,16 +54,42 @@ final class EntryBatcher {
         pendingCommands++;
         if (nextEntry.isFull(settings.batchCommandsMax(), settings.batchBytesMax())) {
             tasks.runOrHalt(() -> propose(() -> {}));
-        } else {
-            joinRound();
+        } else if (!canWait(command)) {
+            hurry();
+        } else if (!isInRound) {
+            isInRound = true;
+            isPatient = true;
+            ports.rounds().joinPatiently(ports.executor(), this::takeTurn);
         }
+    }
+
+    /** Whether no client is waiting for the command. A deadline that is applied a little later only makes a grant or a wait longer. */
+    private static boolean canWait(Command command) {
+        return command instanceof Command.Tick
+                || command instanceof Command.SessionOffline
+                || command instanceof Command.ForgetSession
+                || command instanceof Command.ChannelsUsed;
+    }
+
+    /** Has the accepted commands proposed as soon as possible, because a request is among them or waits behind them. */
+    void hurry() {
+        if (isPatient) {
+            isPatient = false;
+            ports.rounds().hurry(ports.executor());
+        }
+        joinRound();
     }
 
     private void joinRound() {
         if (!isInRound && !nextEntry.proposals().isEmpty()) {
             isInRound = true;
-            ports.rounds().join(ports.executor(), round -> tasks.runOrHalt(() -> propose(() -> leaveRound(round))));
+            ports.rounds().join(ports.executor(), this::takeTurn);
         }
+    }
+
+    private void takeTurn(int round) {
+        isPatient = false;
+        tasks.runOrHalt(() -> propose(() -> leaveRound(round)));
     }
 
     private void leaveRound(int round) {

@@ -235,6 +235,7 @@ public final class ReplicatedLog {
             return state == State.LEADER ? AppendResult.BUSY : AppendResult.NOT_LEADER;
         }
         reads.add(gateway, () -> stateMachine.read(ports.clock().now(), gateway, command));
+        batcher.hurry();
         readBarrier.request();
         return AppendResult.ACCEPTED;
     }

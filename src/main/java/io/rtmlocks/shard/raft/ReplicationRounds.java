@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the leaders on one event loop replicate in step, so that their entries share messages and syncs. In a <i>round</i>, each leader
  * that has commands proposes one entry. Commands that arrive meanwhile wait for the next round, so entries grow with the load, and a lone
- * command never waits.
+ * request never waits. Commands that no client is waiting for start no round for up to {@link #PATIENCE_MILLIS}, because most of the cost
+ * is for each round, and a crowd that leaves would otherwise cause one for each page.
  *
  * <p>A round ends when all its entries are committed or lost. A shard that is slow or has no quorum delays the others by at most
  * {@link #WAIT_MILLIS_MAX}. Confined to the event loop.
@@ -20,23 +21,41 @@ final class ReplicationRounds {
 
     static final long WAIT_MILLIS_MAX = 10;
 
+    static final long PATIENCE_MILLIS = 25;
+
     private final Map<String, String> fasterNodes = new HashMap<>();
     private List<Participant> waiting = new ArrayList<>();
     private int round;
     private int unfinished;
+    private boolean isNextRoundUrgent;
 
     /** @param turn proposes the leader's entry. Its argument is the number of the round, which it must pass to {@link #onFinished} */
     private record Participant(RaftPorts.ShardExecutor executor, IntConsumer turn) {}
 
     /**
      * Runs {@code turn} on the executor when the next round starts. The caller must then call {@link #onFinished} or
-     * {@link #onReplicaStopped}.
+     * {@link #onReplicaStopped}. Unless somebody calls {@link #hurry}, the round starts after {@link #PATIENCE_MILLIS}.
      */
+    void joinPatiently(RaftPorts.ShardExecutor executor, IntConsumer turn) {
+        waiting.add(new Participant(executor, turn));
+        if (waiting.size() == 1) {
+            int current = round;
+            executor.schedule(PATIENCE_MILLIS, () -> startAfter(current));
+        }
+    }
+
+    /** Like {@link #joinPatiently}, followed by {@link #hurry}. */
     void join(RaftPorts.ShardExecutor executor, IntConsumer turn) {
         waiting.add(new Participant(executor, turn));
-        if (waiting.size() > 1) {
+        hurry(executor);
+    }
+
+    /** Starts the next round as soon as the current one has ended. */
+    void hurry(RaftPorts.ShardExecutor executor) {
+        if (isNextRoundUrgent || waiting.isEmpty()) {
             return;
         }
+        isNextRoundUrgent = true;
         int current = round;
         if (unfinished == 0) {
             executor.execute(() -> startAfter(current));
@@ -46,7 +65,7 @@ final class ReplicationRounds {
     }
 
     void onFinished(int finishedRound) {
-        if (finishedRound == round && --unfinished == 0 && !waiting.isEmpty()) {
+        if (finishedRound == round && --unfinished == 0 && isNextRoundUrgent) {
             waiting.get(0).executor.execute(() -> startAfter(finishedRound));
         }
     }
@@ -65,6 +84,7 @@ final class ReplicationRounds {
         int started = ++round;
         waiting = new ArrayList<>();
         unfinished = participants.size();
+        isNextRoundUrgent = false;
         participants.forEach(each -> each.executor.execute(() -> each.turn.accept(started)));
     }
 

@@ -117,7 +117,7 @@ class DurableReplicaTest {
         replica.winElection(1);
         threads.runAll();
         replica.receive(appendSuccess(B, 1, 1));
-        replica.log().append("g", new Command.Tick());
+        replica.log().append("g", new Command.SessionLogout("s", 1));
         fillQueue();
 
         replica.runFor(1);

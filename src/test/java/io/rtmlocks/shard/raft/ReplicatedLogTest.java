@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Situations in which MicroRaft alone would block the log: three replicas in virtual time. */
 class ReplicatedLogTest {
 
+    private static final Command REQUEST = new Command.SessionLogout("s", 1);
     private static final Command READ = new Command.FindSessions(1, List.of());
     private static final int ENTRIES = 3_000;
 
@@ -207,7 +208,7 @@ class ReplicatedLogTest {
     }
 
     private void append(ReplicaNode leader) {
-        assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+        assertThat(leader.log.append("", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
         runFor(5);
     }
 
@@ -226,13 +227,36 @@ class ReplicatedLogTest {
 
         for (int i = 0; i < 2; i++) {
             leader.log.read("g", READ);
-            leader.log.append("g", new Command.Tick());
+            leader.log.append("g", REQUEST);
         }
         leader.log.read("g", READ);
         runFor(1_000);
 
         assertThat(leader.readPositions).containsExactly(before, before + 1, before + 2);
         assertThat(nodes.values()).allMatch(each -> each.appliedCount == before + 2);
+    }
+
+    @Test
+    void commandThatNobodyAwaits_waitsBrieflyButDelaysNoRequestOrRead() {
+        ReplicaNode leader = startAndElect();
+        int before = leader.appliedCount;
+        long soonMillis = ReplicationRounds.PATIENCE_MILLIS / 3;
+
+        leader.log.append("g", new Command.Tick());
+        runFor(soonMillis);
+        assertThat(leader.appliedCount).isEqualTo(before);
+        runFor(ReplicationRounds.PATIENCE_MILLIS);
+        assertThat(leader.appliedCount).isEqualTo(before + 1);
+
+        leader.log.append("g", new Command.Tick());
+        leader.log.read("g", READ);
+        runFor(soonMillis);
+        assertThat(leader.readPositions).containsExactly(before + 2);
+
+        leader.log.append("g", new Command.Tick());
+        leader.log.append("g", REQUEST);
+        runFor(soonMillis);
+        assertThat(leader.appliedCount).isEqualTo(before + 4);
     }
 
     /** The responses that confirm the first read have left the followers before the second one comes. */
@@ -282,7 +306,7 @@ class ReplicatedLogTest {
 
     private long commitMillis(ReplicaNode leader) {
         long startMillis = scheduler.nowMillis();
-        assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+        assertThat(leader.log.append("", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
         runUntil(() -> leader.log.pendingCommands() == 0);
         return scheduler.nowMillis() - startMillis;
     }
@@ -328,7 +352,7 @@ class ReplicatedLogTest {
         leader.moments.clear();
 
         for (int i = 0; i < 6; i++) {
-            leader.log.append("", new Command.Tick());
+            leader.log.append("", REQUEST);
             runFor(1);
         }
         runUntil(() -> leader.log.pendingCommands() == 0);
@@ -395,7 +419,7 @@ class ReplicatedLogTest {
         settings = snapshotsEvery(2 * ENTRIES);
         ReplicaNode leader = startAndElect();
         for (int i = 0; i < ENTRIES; i++) {
-            assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+            assertThat(leader.log.append("", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
             runFor(2);
         }
 
@@ -418,7 +442,7 @@ class ReplicatedLogTest {
 
         leader.log.transferLeadership(dead);
         runFor(1);
-        assertThat(leader.log.append("a gateway", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+        assertThat(leader.log.append("a gateway", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
         runFor(5_000);
 
         assertThat(leader.log.isLeader()).isTrue();
@@ -571,7 +595,7 @@ class ReplicatedLogTest {
         while (leader.appliedCount < SNAPSHOT_EVERY_ENTRIES - 1) {
             append(leader);
         }
-        assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+        assertThat(leader.log.append("", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
         runUntil(() -> leader.snapshotCount > 0);
         partitioned.add(laggingFollower.self);
         partitioned.remove(otherFollower.self);
@@ -595,7 +619,7 @@ class ReplicatedLogTest {
     /** Partitioned right after it has received and acknowledged an entry. */
     private void partitionAfterResponse(ReplicaNode follower, ReplicaNode leader) {
         int appliedBefore = follower.appliedCount;
-        assertThat(leader.log.append("", new Command.Tick())).isEqualTo(AppendResult.ACCEPTED);
+        assertThat(leader.log.append("", REQUEST)).isEqualTo(AppendResult.ACCEPTED);
         runUntil(() -> follower.appliedCount > appliedBefore);
         partitioned.add(follower.self);
         runFor(1);

@@ -22,6 +22,11 @@ class ReplicationRoundsTest {
         runFor(0);
     }
 
+    private void joinPatiently(String shard) {
+        rounds.joinPatiently(ports.executor(), round -> turns.put(shard, round));
+        runFor(0);
+    }
+
     private void finish(String shard) {
         rounds.onFinished(turns.getOrDefault(shard, -1));
         runFor(0);
@@ -64,6 +69,30 @@ class ReplicationRoundsTest {
         finish("stuck");
 
         assertThat(turns).as("the end of an abandoned round ends no other").doesNotContainKey("c");
+    }
+
+    @Test
+    void patientShards_shareOneRoundAfterAFixedTime() {
+        joinPatiently("a");
+        runFor(ReplicationRounds.PATIENCE_MILLIS - 1);
+        joinPatiently("b");
+        assertThat(turns).isEmpty();
+
+        runFor(1);
+
+        assertThat(turns).isEqualTo(Map.of("a", 1, "b", 1));
+    }
+
+    @Test
+    void patientShard_waitsBeyondTheCurrentRoundAndTakesPartInTheNext() {
+        join("a");
+        joinPatiently("patient");
+        finish("a");
+        assertThat(turns).containsOnlyKeys("a");
+
+        join("b");
+
+        assertThat(turns).containsEntry("patient", 2).containsEntry("b", 2);
     }
 
     @Test
