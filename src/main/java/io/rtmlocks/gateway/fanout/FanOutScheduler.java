@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>It also limits the CPU time of these writes. Each turn reserves a period of {@value #TIME_PER_COST} times the CPU time that it has
  * used. When a channel with many subscribers has finished a round (one write to each subscriber), it {@linkplain #pause pauses} until the
- * reserved period is over. These channels therefore leave most of the thread's time free, however many of them are busy. A pause delays
+ * reserved period is over. These channels therefore leave half of the thread's time free, however many of them are busy. A pause delays
  * events only if they follow each other so quickly that they arrive before it ends. CPU time is used because elapsed time would also count
  * garbage collections and other threads.
  */
@@ -26,7 +26,7 @@ public final class FanOutScheduler {
     /** Up to this many subscribers get their snapshots immediately, in the same write as their replies. */
     private static final int FEW_SUBSCRIBERS = 4;
 
-    private static final int TIME_PER_COST = 4;
+    private static final int TIME_PER_COST = 2;
 
     /** The longest time from the start of one round to the next, unless the round itself takes longer. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
