@@ -36,11 +36,7 @@ class GeneratedReferenceTest {
     private static final String ERRORS = "src/docs/reference/errors.md";
     private static final String HELP = "the help of the commands";
     private static final String EXIT_CODES = "the exit codes";
-    private static final int HELP_COLUMNS = 100;
     private static final Pattern LINK_TO_CODE = Pattern.compile("`ErrorCode#(\\w+)`");
-
-    /** An option in the help of a command, with the further lines of its description. */
-    private static final Pattern OPTION = Pattern.compile("(?m)^ {2,6}-.*\n(?: {8,}.*\n)*");
 
     /** An option that this many commands describe in the same words is listed only once. */
     private static final int SHARING_COMMANDS_MIN = 5;
@@ -88,8 +84,8 @@ class GeneratedReferenceTest {
     void commands_haveTheirHelp() throws IOException {
         List<String> options = commands()
                 .flatMap(GeneratedReferenceTest::leavesOf)
-                .flatMap(command -> OPTION.matcher(helpOf(command)).results())
-                .map(option -> rowOf(option.group()))
+                .flatMap(command -> CommandSections.optionsOf(command).stream())
+                .map(GeneratedReferenceTest::rowOf)
                 .toList();
         List<String> shared = options.stream()
                 .filter(option -> Collections.frequency(options, option) >= SHARING_COMMANDS_MIN)
@@ -98,7 +94,8 @@ class GeneratedReferenceTest {
         compare("src/docs/reference/cli.md", "the shared options", table(shared.stream(), "option", "meaning"));
 
         List<String> lines = new ArrayList<>(List.of(""));
-        commands().forEach(command -> addHelp(command, "##", shared, lines));
+        CommandSections sections = new CommandSections(option -> shared.contains(rowOf(option)));
+        commands().forEach(command -> lines.addAll(sections.of(command, "##")));
         compare("src/docs/reference/cli.md", HELP, lines);
     }
 
@@ -134,34 +131,9 @@ class GeneratedReferenceTest {
                 : command.getSubcommands().values().stream().flatMap(GeneratedReferenceTest::leavesOf);
     }
 
-    private static String helpOf(CommandLine command) {
-        return command.setUsageHelpAutoWidth(false)
-                .setUsageHelpWidth(HELP_COLUMNS)
-                .getUsageMessage(CommandLine.Help.Ansi.OFF)
-                .replaceAll(" *\\R", "\n");
-    }
-
     private static String rowOf(String option) {
         String[] nameAndMeaning = option.strip().split("\\s{2,}", 2);
         return row("`" + nameAndMeaning[0] + "`", nameAndMeaning[1].replaceAll("\\s+", " "));
-    }
-
-    /** A command that only groups others has nothing but its description. */
-    private static void addHelp(CommandLine command, String heading, List<String> sharedOptions, List<String> lines) {
-        lines.addAll(List.of(heading + command.getCommandSpec().qualifiedName().replace("rtm-locks", ""), ""));
-        if (command.getSubcommands().isEmpty()) {
-            lines.add("```text");
-            OPTION.matcher(helpOf(command))
-                    .replaceAll(option -> sharedOptions.contains(rowOf(option.group())) ? "" : "$0")
-                    .lines()
-                    .forEach(lines::add);
-            lines.addAll(List.of("```", ""));
-        } else {
-            for (String paragraph : command.getCommandSpec().usageMessage().description()) {
-                lines.addAll(List.of(paragraph, ""));
-            }
-            command.getSubcommands().values().forEach(each -> addHelp(each, heading + "#", sharedOptions, lines));
-        }
     }
 
     /** The Javadoc of a constant, as one cell of a table for each paragraph. */

@@ -24,7 +24,9 @@ class DocumentedVocabularyTest {
     void metrics_matchDocumentation() throws IOException {
         compareTables(
                 "reference/metrics.md",
-                Stream.of(Metric.values()).map(DocumentedVocabularyTest::row).toList(),
+                metricRows("gauge"),
+                metricRows("counter"),
+                metricRows("histogram"),
                 ProcessMetric.documented().stream().map(ProcessMetric::line).toList(),
                 Stream.of(Label.values()).map(DocumentedVocabularyTest::row).toList());
     }
@@ -32,18 +34,34 @@ class DocumentedVocabularyTest {
     @Test
     void logEvents_matchDocumentation() throws IOException {
         compareTables(
-                "reference/logs.md",
-                Stream.of(LogEvent.values())
-                        .map(each ->
-                                row("`" + each.eventName() + "`", each.level().toString(), each.message()))
-                        .toList());
+                "reference/logs.md", eventRows("ERROR"), eventRows("WARN"), eventRows("INFO"), eventRows("DEBUG"));
+    }
+
+    @Test
+    void everyMetricAndEvent_hasATable() {
+        assertThat(Stream.of(Metric.values()).map(ProcessMetric::prometheusTypeOf))
+                .isSubsetOf("gauge", "counter", "histogram");
+        assertThat(Stream.of(LogEvent.values()).map(event -> event.level().toString()))
+                .isSubsetOf("ERROR", "WARN", "INFO", "DEBUG");
+    }
+
+    private static List<String> eventRows(String level) {
+        return Stream.of(LogEvent.values())
+                .filter(event -> event.level().toString().equals(level))
+                .map(event -> row("`" + event.eventName() + "`", event.message()))
+                .toList();
+    }
+
+    private static List<String> metricRows(String type) {
+        return Stream.of(Metric.values())
+                .filter(metric -> ProcessMetric.prometheusTypeOf(metric).equals(type))
+                .map(DocumentedVocabularyTest::row)
+                .toList();
     }
 
     private static String row(Metric metric) {
-        String labels = metric.labels().stream()
-                .map(each -> "`" + each.prometheusName() + "`")
-                .collect(Collectors.joining(" "));
-        return row("`" + metric.prometheusName() + "`", ProcessMetric.prometheusTypeOf(metric), labels, metric.help());
+        String labels = metric.labels().stream().map(Label::prometheusName).collect(Collectors.joining(","));
+        return row("`" + metric.prometheusName() + (labels.isEmpty() ? "" : "{" + labels + "}") + "`", metric.help());
     }
 
     private static String row(Label label) {
