@@ -110,9 +110,11 @@ public record ClaimRules(
     /**
      * Refuses a token that is not meant for a login, or lacks a required claim. For example, a provider's logout tokens (OpenID
      * Back-Channel Logout) have the same issuer, audience and user as its login tokens, so the other checks would accept them.
+     *
+     * @param type the token's {@code typ}
      */
-    void checkPurpose(JsonObject header, JsonObject claims) {
-        if (String.valueOf(header.getValue("typ")).matches("(?i)(application/)?(logout|secevent)\\+jwt")
+    void checkPurpose(String type, JsonObject claims) {
+        if (type.matches("(?i)(application/)?(logout|secevent)\\+jwt")
                 || (claims.getValue("events") instanceof JsonObject events && events.containsKey(LOGOUT_EVENT))) {
             throw invalid("the token reports a logout or another event (typ, events), and is not for a login");
         }

@@ -2,27 +2,23 @@
 package io.rtmlocks.auth;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.rtmlocks.support.text.PemBlock;
-import io.rtmlocks.support.tls.PemKeys;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.jwk.AsymmetricJWK;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.OctetKeyPair;
+import io.rtmlocks.support.tls.Pem;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.ByteArrayInputStream;
-import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.spec.ECPoint;
-import java.security.spec.ECPublicKeySpec;
-import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
+import java.text.ParseException;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * the text is invalid.
  */
 final class KeyParser {
-    private static final List<String> KEY_TYPES = List.of("RSA", "EC", "Ed25519");
-    private static final String CERTIFICATE = "CERTIFICATE";
-
     /** What precedes the 32 bytes of an Ed25519 key in the encoding of X.509 (RFC 8410). */
     private static final String ED25519_PREFIX = "302a300506032b6570032100";
 
@@ -96,53 +89,16 @@ final class KeyParser {
 
     /** Parses the private keys in a PEM text. Skips the certificates and curve parameters that some tools write into the same file. */
     private static List<TokenKey> privateKeysInPem(String text) {
-        return PemBlock.parse(text).stream()
-                .filter(block -> !List.of(CERTIFICATE, "EC PARAMETERS").contains(block.label()))
-                .map(block -> TokenKey.of(null, decodePrivate(block)))
+        return Pem.parse(text).stream()
+                .filter(block -> !List.of("CERTIFICATE", "EC PARAMETERS").contains(block.label()))
+                .map(block -> TokenKey.of(null, block.privateKey()))
                 .toList();
     }
 
     private static List<TokenKey> publicKeysInPem(String text) {
-        return PemBlock.parse(text).stream()
-                .map(block -> TokenKey.of(null, decodePublic(block)))
+        return Pem.parse(text).stream()
+                .map(block -> TokenKey.of(null, block.publicKey()))
                 .toList();
-    }
-
-    private static Key decodePrivate(PemBlock block) {
-        if (!PemKeys.isPrivateKey(block)) {
-            throw new IllegalArgumentException(
-                    "the file contains a " + block.label() + ", but a PRIVATE KEY is needed");
-        }
-        return PemKeys.privateKey(block);
-    }
-
-    private static Key decodePublic(PemBlock block) {
-        if (block.label().equals(CERTIFICATE)) {
-            return keyOfCertificate(block.bytes());
-        }
-        if (!block.label().equals("PUBLIC KEY")) {
-            String command = block.label().equals("RSA PUBLIC KEY") ? "rsa -RSAPublicKey_in" : "pkey";
-            throw new IllegalArgumentException("the file contains a " + block.label()
-                    + ", but a PUBLIC KEY is needed: convert it with openssl " + command + " -pubout -in FILE");
-        }
-        for (String keyType : KEY_TYPES) {
-            try {
-                return KeyFactory.getInstance(keyType).generatePublic(new X509EncodedKeySpec(block.bytes()));
-            } catch (GeneralSecurityException e) {
-                // try the next type
-            }
-        }
-        throw new IllegalArgumentException("the file contains a key that is neither RSA nor EC nor Ed25519");
-    }
-
-    private static Key keyOfCertificate(byte[] encoded) {
-        try {
-            return CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(encoded))
-                    .getPublicKey();
-        } catch (CertificateException e) {
-            throw new IllegalArgumentException("a certificate cannot be read: " + e.getMessage(), e);
-        }
     }
 
     /**
@@ -162,7 +118,7 @@ final class KeyParser {
                 if (key != null) {
                     keys.add(asDescribedBy(jwk, TokenKey.of(jwk.getString("kid"), key)));
                 }
-            } catch (ClassCastException | GeneralSecurityException | IllegalArgumentException e) {
+            } catch (ParseException | JOSEException | GeneralSecurityException | RuntimeException e) {
                 problems.add("the key with kid " + jwk.getValue("kid") + " cannot be read: " + e.getMessage());
             }
         }
@@ -194,12 +150,10 @@ final class KeyParser {
         }
         List<JsonObject> certificates = new ArrayList<>();
         for (String keyId : json.fieldNames()) {
-            List<PemBlock> blocks = PemBlock.parse(json.getValue(keyId) instanceof String pem ? pem : "");
-            if (!blocks.isEmpty()) {
-                String encoded =
-                        Base64.getEncoder().encodeToString(blocks.get(0).bytes());
-                certificates.add(JsonObject.of("kid", keyId, "x5c", JsonArray.of(encoded)));
-            }
+            Pem.parse(json.getValue(keyId) instanceof String pem ? pem : "").stream()
+                    .findFirst()
+                    .ifPresent(block ->
+                            certificates.add(JsonObject.of("kid", keyId, "x5c", JsonArray.of(block.base64()))));
         }
         if (certificates.isEmpty()) {
             throw notAKeySet("it has no list of public keys under \"keys\"");
@@ -217,46 +171,24 @@ final class KeyParser {
                 && (algorithm == null || TokenAlgorithm.ofName(algorithm).isPresent());
     }
 
-    private static @Nullable Key keyOf(JsonObject jwk) throws GeneralSecurityException {
-        if (!jwk.containsKey("n") && !jwk.containsKey("x") && jwk.getValue("x5c") instanceof JsonArray chain) {
-            String first = chain.isEmpty() ? "" : String.valueOf(chain.getValue(0));
-            return keyOfCertificate(Base64.getMimeDecoder().decode(first));
+    /** @return null for a secret, and for a key of EdDSA or key agreement on another curve than Ed25519 */
+    private static @Nullable Key keyOf(JsonObject json) throws ParseException, JOSEException, GeneralSecurityException {
+        if (!json.containsKey("n") && !json.containsKey("x") && json.getValue("x5c") instanceof JsonArray chain) {
+            return new Pem("CERTIFICATE", chain.isEmpty() ? "" : chain.getString(0)).publicKey();
         }
-        String type = jwk.getString("kty");
-        String curve = jwk.getString("crv");
-        if (type == null || !List.of("RSA", "EC", "OKP", "oct").contains(type)) {
-            throw new IllegalArgumentException("its kty must be RSA, EC or OKP, but is " + type);
+        JWK jwk = JWK.parse(json.getMap());
+        if (jwk instanceof OctetKeyPair pair) {
+            return pair.getCurve().equals(Curve.Ed25519) ? ed25519Key(pair.getDecodedX()) : null;
         }
-        if ("RSA".equals(type)) {
-            return KeyFactory.getInstance("RSA")
-                    .generatePublic(new RSAPublicKeySpec(number(jwk, "n"), number(jwk, "e")));
-        }
-        for (Curve known : Curve.values()) {
-            if ("EC".equals(type) && known.toString().equals(curve)) {
-                ECPoint point = new ECPoint(number(jwk, "x"), number(jwk, "y"));
-                return KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(point, known.parameters()));
-            }
-        }
-        return "OKP".equals(type) && "Ed25519".equals(curve) ? ed25519Key(bytes(jwk, "x")) : null;
+        return jwk instanceof AsymmetricJWK asymmetric ? asymmetric.toPublicKey() : null;
     }
 
+    /** Nimbus does not convert this type of key. */
     private static Key ed25519Key(byte[] point) throws GeneralSecurityException {
         if (point.length != ED25519_BYTES) {
             throw new IllegalArgumentException("the x of an Ed25519 key must have " + ED25519_BYTES + " bytes");
         }
         byte[] encoded = HexFormat.of().parseHex(ED25519_PREFIX + HexFormat.of().formatHex(point));
         return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
-    }
-
-    private static BigInteger number(JsonObject jwk, String name) {
-        return new BigInteger(1, bytes(jwk, name));
-    }
-
-    private static byte[] bytes(JsonObject jwk, String name) {
-        try {
-            return Base64.getUrlDecoder().decode(Objects.requireNonNullElse(jwk.getString(name), ""));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("the " + name + " of a key is not base64url", e);
-        }
     }
 }

@@ -1,26 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.KeyUse;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.TicketLifetime;
-import io.rtmlocks.support.text.Sha256;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.PrivateKey;
-import java.security.PublicKey;
 import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECFieldFp;
+import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPrivateKeySpec;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -128,23 +136,22 @@ public final class TicketSigner {
      * @param publicKey the public key as JSON
      */
     record TicketKey(TokenKey signer, TokenKey verifier, JsonObject publicKey) {
-        private static final int COORDINATE_BYTES = 32;
+        private static final ECParameterSpec P_256 = Curve.P_256.toECParameterSpec();
         private static final String MAC = "HmacSHA512";
 
         /** @param key a private key on the curve P-256 */
         static TicketKey of(ECPrivateKey key) {
             try {
-                ECPoint point = publicPoint(key);
-                String x = coordinate(point.getAffineX());
-                String y = coordinate(point.getAffineY());
-                String required = "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"" + x + "\",\"y\":\"" + y + "\"}";
-                String id = TokenBuilder.base64(Sha256.of(required));
-                JsonObject publicKey = new JsonObject(required)
-                        .put("kid", id)
-                        .put("alg", TokenAlgorithm.ES256.name())
-                        .put("use", "sig");
-                return new TicketKey(TokenKey.of(id, key), TokenKey.of(id, publicKeyAt(point)), publicKey);
-            } catch (GeneralSecurityException e) {
+                ECPublicKey publicKey = publicKeyOf(key);
+                ECKey jwk = new ECKey.Builder(Curve.P_256, publicKey)
+                        .algorithm(JWSAlgorithm.ES256)
+                        .keyUse(KeyUse.SIGNATURE)
+                        .keyIDFromThumbprint()
+                        .build();
+                String id = jwk.getKeyID();
+                return new TicketKey(
+                        TokenKey.of(id, key), TokenKey.of(id, publicKey), new JsonObject(jwk.toJSONObject()));
+            } catch (GeneralSecurityException | JOSEException e) {
                 throw new IllegalArgumentException("cannot sign with this key: " + e.getMessage(), e);
             }
         }
@@ -158,10 +165,9 @@ public final class TicketSigner {
                 Mac mac = Mac.getInstance(MAC);
                 mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), MAC));
                 byte[] bytes = mac.doFinal("rtm-locks ticket key".getBytes(StandardCharsets.US_ASCII));
-                BigInteger orderMinusOne = Curve.P_256.parameters().getOrder().subtract(BigInteger.ONE);
+                BigInteger orderMinusOne = P_256.getOrder().subtract(BigInteger.ONE);
                 BigInteger scalar = new BigInteger(1, bytes).mod(orderMinusOne).add(BigInteger.ONE);
-                return (ECPrivateKey) KeyFactory.getInstance("EC")
-                        .generatePrivate(new ECPrivateKeySpec(scalar, Curve.P_256.parameters()));
+                return (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new ECPrivateKeySpec(scalar, P_256));
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("every Java has this curve", e);
             }
@@ -172,35 +178,25 @@ public final class TicketSigner {
          * the private key, so an ECDH key agreement with the generator yields its x coordinate. Two points have this x, and the public key
          * is the one that verifies a test signature.
          */
-        private static ECPoint publicPoint(ECPrivateKey key) throws GeneralSecurityException {
+        private static ECPublicKey publicKeyOf(ECPrivateKey key) throws GeneralSecurityException, JOSEException {
             KeyAgreement multiplication = KeyAgreement.getInstance("ECDH");
             multiplication.init(key);
-            multiplication.doPhase(publicKeyAt(Curve.P_256.parameters().getGenerator()), true);
+            multiplication.doPhase(publicKeyAt(P_256.getGenerator()), true);
             BigInteger x = new BigInteger(1, multiplication.generateSecret());
-            EllipticCurve curve = Curve.P_256.parameters().getCurve();
+            EllipticCurve curve = P_256.getCurve();
             BigInteger prime = ((ECFieldFp) curve.getField()).getP();
             BigInteger ySquared = x.pow(3).add(curve.getA().multiply(x)).add(curve.getB());
             BigInteger y = ySquared.modPow(prime.add(BigInteger.ONE).shiftRight(2), prime);
-            ECPoint candidate = new ECPoint(x, y);
-            return isPublicKeyOf(key, candidate) ? candidate : new ECPoint(x, prime.subtract(y));
+            ECPublicKey candidate = publicKeyAt(new ECPoint(x, y));
+            JWSObject test = new JWSObject(new JWSHeader(JWSAlgorithm.ES256), new Payload("test"));
+            test.sign(new ECDSASigner(key));
+            return test.verify(new ECDSAVerifier(candidate))
+                    ? candidate
+                    : publicKeyAt(new ECPoint(x, prime.subtract(y)));
         }
 
-        private static boolean isPublicKeyOf(PrivateKey key, ECPoint point) throws GeneralSecurityException {
-            byte[] content = new byte[COORDINATE_BYTES];
-            return TokenAlgorithm.ES256.isSignedBy(
-                    publicKeyAt(point), content, TokenAlgorithm.ES256.sign(key, content));
-        }
-
-        private static PublicKey publicKeyAt(ECPoint point) throws GeneralSecurityException {
-            return KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(point, Curve.P_256.parameters()));
-        }
-
-        /** The number in exactly 32 bytes, as base64url. */
-        private static String coordinate(BigInteger number) {
-            byte[] withSign = number.add(BigInteger.ONE.shiftLeft(COORDINATE_BYTES * Byte.SIZE))
-                    .toByteArray();
-            return TokenBuilder.base64(
-                    Arrays.copyOfRange(withSign, withSign.length - COORDINATE_BYTES, withSign.length));
+        private static ECPublicKey publicKeyAt(ECPoint point) throws GeneralSecurityException {
+            return (ECPublicKey) KeyFactory.getInstance("EC").generatePublic(new ECPublicKeySpec(point, P_256));
         }
     }
 }

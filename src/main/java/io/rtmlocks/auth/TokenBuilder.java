@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.Payload;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 
 /**
@@ -57,29 +60,17 @@ public final class TokenBuilder {
 
     /** @throws IllegalArgumentException if the key cannot sign */
     public String sign(TokenKey key) {
-        JsonObject header =
-                new JsonObject().put("typ", "JWT").put("alg", key.algorithm().toString());
-        if (key.id() != null) {
-            header.put("kid", key.id());
-        }
-        String signed = encodedPart(header) + '.' + encodedPart(claims);
-        return signed + '.' + base64(signature(key, signed.getBytes(StandardCharsets.US_ASCII)));
-    }
-
-    private static byte[] signature(TokenKey key, byte[] signed) {
+        JWSHeader header = new JWSHeader.Builder(
+                        JWSAlgorithm.parse(key.algorithm().toString()))
+                .type(JOSEObjectType.JWT)
+                .keyID(key.id())
+                .build();
+        JWSObject token = new JWSObject(header, new Payload(claims.encode()));
         try {
-            return key.algorithm().sign(key.key(), signed);
-        } catch (GeneralSecurityException e) {
+            token.sign(key.signer());
+        } catch (JOSEException e) {
             throw new IllegalArgumentException("cannot sign with this key: " + e.getMessage(), e);
         }
-    }
-
-    private static String encodedPart(JsonObject json) {
-        return base64(json.encode().getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** Encodes bytes as base64url without padding, the encoding of all parts of a token (RFC 7515). */
-    static String base64(byte[] bytes) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        return token.serialize();
     }
 }

@@ -1,18 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import static io.rtmlocks.auth.TokenAlgorithm.ES256;
+import static io.rtmlocks.auth.TokenAlgorithm.ES384;
+import static io.rtmlocks.auth.TokenAlgorithm.ES512;
+import static io.rtmlocks.auth.TokenAlgorithm.PS256;
+import static io.rtmlocks.auth.TokenAlgorithm.PS384;
+import static io.rtmlocks.auth.TokenAlgorithm.PS512;
+import static io.rtmlocks.auth.TokenAlgorithm.RS256;
+import static io.rtmlocks.auth.TokenAlgorithm.RS384;
+import static io.rtmlocks.auth.TokenAlgorithm.RS512;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.ECDSAVerifier;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.MACVerifier;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.jwk.Curve;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.Key;
+import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.interfaces.ECKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECKey;
 import java.security.interfaces.RSAKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +57,9 @@ public record TokenKey(
     public static final int SECRET_BYTES_MIN = 32;
 
     private static final int RSA_BITS_MIN = 2_048;
+    private static final List<TokenAlgorithm> RSA_ALGORITHMS = List.of(RS256, RS384, RS512, PS256, PS384, PS512);
+    private static final Map<Curve, TokenAlgorithm> EC_ALGORITHMS =
+            Map.of(Curve.P_256, ES256, Curve.P_384, ES384, Curve.P_521, ES512);
 
     /** A key for one algorithm and any issuer. */
     public TokenKey(@Nullable String id, TokenAlgorithm algorithm, Key key) {
@@ -54,38 +82,65 @@ public record TokenKey(
     /**
      * A private or public key, for all algorithms that fit its type.
      *
-     * @throws IllegalArgumentException if the key is too short, or if no algorithm fits
+     * @throws IllegalArgumentException if the key is too short or invalid, or if no algorithm fits
      */
     public static TokenKey of(@Nullable String id, Key key) {
+        TokenKey named = new TokenKey(id, algorithmsFor(key), key, null);
+        if (key instanceof PublicKey) {
+            JWSVerifier unused = named.verifier(); // rejects a point that is not on its curve
+        }
+        return named;
+    }
+
+    private static List<TokenAlgorithm> algorithmsFor(Key key) {
         if (key instanceof RSAKey rsa) {
             if (rsa.getModulus().bitLength() < RSA_BITS_MIN) {
                 throw new IllegalArgumentException("an RSA key needs at least " + RSA_BITS_MIN + " bits");
             }
-            return new TokenKey(id, TokenAlgorithm.OF_RSA, key, null);
-        }
-        for (Curve curve : Curve.values()) {
-            if (key instanceof ECKey ec
-                    && ec.getParams().getCurve().equals(curve.parameters().getCurve())) {
-                return new TokenKey(id, curve.algorithm(), key);
-            }
+            return RSA_ALGORITHMS;
         }
         if (key instanceof EdECKey ed && ed.getParams().getName().equals("Ed25519")) {
-            if (key instanceof PublicKey publicKey) {
-                requireOnCurve(publicKey);
-            }
-            return new TokenKey(id, TokenAlgorithm.EDDSA, key);
+            return List.of(TokenAlgorithm.EDDSA);
         }
-        throw new IllegalArgumentException(
-                "the key must be an RSA key, an Ed25519 key, or an EC key on one of the curves "
-                        + List.of(Curve.values()));
+        Curve curve = key instanceof ECKey ec ? Curve.forECParameterSpec(ec.getParams()) : null;
+        TokenAlgorithm ofCurve = curve == null ? null : EC_ALGORITHMS.get(curve);
+        if (ofCurve == null) {
+            throw new IllegalArgumentException(
+                    "the key must be an RSA key, an Ed25519 key, or an EC key on one of the curves P-256, P-384 and P-521");
+        }
+        return List.of(ofCurve);
     }
 
-    /** Rejects an Ed25519 key that is not a point on the curve. Java checks this only when the key is used, so start a verification. */
-    private static void requireOnCurve(PublicKey key) {
+    /** Signs with this secret or private key. */
+    JWSSigner signer() throws JOSEException {
+        return switch (algorithm()) {
+            case HS256 -> new MACSigner((SecretKey) key);
+            case RS256, RS384, RS512, PS256, PS384, PS512 -> new RSASSASigner((PrivateKey) key);
+            case ES256, ES384, ES512 -> new ECDSASigner((ECPrivateKey) key);
+            case EDDSA -> new Ed25519Signatures(key);
+        };
+    }
+
+    /** The key decides which verifier is used, and not the token, so a public key cannot be used as a secret. */
+    private JWSVerifier verifier() {
         try {
-            Signature.getInstance("Ed25519").initVerify(key);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("the Ed25519 key is invalid: " + e.getMessage(), e);
+            return switch (algorithm()) {
+                case HS256 -> new MACVerifier((SecretKey) key);
+                case RS256, RS384, RS512, PS256, PS384, PS512 -> new RSASSAVerifier((RSAPublicKey) key);
+                case ES256, ES384, ES512 -> new ECDSAVerifier((ECPublicKey) key);
+                case EDDSA -> new Ed25519Signatures(key);
+            };
+        } catch (JOSEException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Whether this secret or public key verifies the signature of a token that has one of its algorithms. */
+    boolean hasSigned(JWSObject token) {
+        try {
+            return token.verify(verifier());
+        } catch (JOSEException e) {
+            throw new IllegalStateException("a validated key cannot be used", e);
         }
     }
 

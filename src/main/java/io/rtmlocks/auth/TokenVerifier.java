@@ -3,16 +3,18 @@ package io.rtmlocks.auth;
 
 import static io.rtmlocks.auth.LoginRefusedException.invalid;
 
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.util.Base64URL;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.SignatureException;
-import java.util.Base64;
+import java.text.ParseException;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * A refusal names the failed check. Thread-safe.
  *
- * <p>This class uses the JDK's cryptography instead of nimbus-jose-jwt. That library would not replace the rules for claims and issuers.
- * Nor could it replace {@link ProviderKeys}, because its key cache blocks the calling thread. It would also bring a second JSON parser,
- * need another library for EdDSA, and be slower on a cold JVM, which is when all clients of a restarted node log in.
+ * <p>Nimbus parses the token and checks its signature. The claims are decoded only after that, and by Jackson, because Nimbus rounds an
+ * integer beyond 64 bits, and such an integer can be a user's id.
  */
 public final class TokenVerifier {
 
@@ -99,19 +100,12 @@ public final class TokenVerifier {
         if (token == null || token.isBlank()) {
             throw invalid("this server requires a token");
         }
-        String[] parts = token.strip().split("\\.", -1);
-        if (parts.length != 3) {
-            throw invalid("the token does not have three parts, separated by dots: it must be a signed JSON Web Token,"
-                    + " not an opaque or encrypted one");
-        }
-        JsonObject header = json("header", bytes("header", parts[0]));
-        byte[] content = bytes("content", parts[1]);
-        byte[] signature = bytes("signature", parts[2]);
+        JWSObject parsed = parse(token);
+        JWSHeader header = parsed.getHeader();
         TokenAlgorithm algorithm = algorithm(header);
-        String keyId = keyId(header);
-        byte[] signed = (parts[0] + '.' + parts[1]).getBytes(StandardCharsets.US_ASCII);
-        List<TokenKey> signers = signers(algorithm, keyId, signed, signature);
-        JsonObject claims = json("content", content);
+        String keyId = Objects.requireNonNullElse(header.getKeyID(), "");
+        List<TokenKey> signers = signers(algorithm, keyId, parsed);
+        JsonObject claims = claims(parsed);
         ClaimRules rules = algorithm.isSymmetric() ? claimRules.forSecret() : claimRules;
         String user = rules.user(claims);
         rules.checkNotBefore(claims, nowUtcMillis, leewayMillis);
@@ -120,7 +114,7 @@ public final class TokenVerifier {
             throw invalid("the token's key does not count for its issuer (iss), but for "
                     + signers.get(0).issuer());
         }
-        rules.checkPurpose(header, claims);
+        rules.checkPurpose(String.valueOf(header.getType()), claims);
         return new VerifiedToken(
                 algorithm,
                 keyId,
@@ -132,6 +126,13 @@ public final class TokenVerifier {
                 claims);
     }
 
+    /** Verifies a token of its own, so that the first login does not have to wait while the classes for that are loaded. */
+    public static void warmUp() {
+        TokenKey key = TokenKey.ofSecret("0".repeat(TokenKey.SECRET_BYTES_MIN));
+        String token = new TokenBuilder("user", Instant.EPOCH).sign(key);
+        new TokenVerifier(Set.of(key.algorithm()), ClaimRules.of("", ""), () -> List.of(key)).verify(token, 0);
+    }
+
     /** Whether there is a key for at least one accepted algorithm. Without one, every token is refused. */
     public boolean hasUsableKey() {
         return keys.get().stream().anyMatch(key -> key.isForAnyOf(algorithms));
@@ -141,57 +142,54 @@ public final class TokenVerifier {
         return claimRules.userClaim();
     }
 
-    private static byte[] bytes(String name, String part) {
+    private static JWSObject parse(String token) {
+        JWSObject parsed;
         try {
-            byte[] bytes = Base64.getUrlDecoder().decode(part);
-            if (TokenBuilder.base64(bytes).equals(part)) {
-                return bytes;
-            }
-        } catch (IllegalArgumentException e) {
-            throw invalid("the token's " + name + " is not base64url");
+            parsed = JWSObject.parse(token.strip());
+        } catch (ParseException | RuntimeException e) { // some malformed headers cause unchecked exceptions
+            // The message is not passed on, because it can quote the header, and a stranger must not write into the
+            // log.
+            throw invalid("the token does not have three parts and a valid header: it must be a signed JSON Web Token,"
+                    + " not an opaque, unsigned or encrypted one");
         }
-        throw invalid("the token's " + name + " is not canonical base64url");
+        // Nimbus supports unencoded content (RFC 7797), which a JSON Web Token must not have.
+        if (parsed.getHeader().getCriticalParams() != null
+                || !parsed.getHeader().isBase64URLEncodePayload()) {
+            throw invalid("the token requires an unknown extension (crit)");
+        }
+        // Nimbus skips characters that are not base64, so anybody could otherwise derive further valid tokens from one.
+        if (!Base64URL.encode(parsed.getSignature().decode()).equals(parsed.getSignature())) {
+            throw invalid("the token's signature is not canonical base64url");
+        }
+        return parsed;
     }
 
-    private static JsonObject json(String name, byte[] bytes) {
+    private static JsonObject claims(JWSObject token) {
         try {
-            if (Json.decodeValue(new String(bytes, StandardCharsets.UTF_8)) instanceof JsonObject json) {
+            if (Json.decodeValue(token.getPayload().toString()) instanceof JsonObject json) {
                 return json;
             }
         } catch (DecodeException e) {
-            throw invalid("the token's " + name + " is not JSON");
+            throw invalid("the token's content is not JSON");
         }
-        throw invalid("the token's " + name + " is not a JSON object");
+        throw invalid("the token's content is not a JSON object");
     }
 
-    private TokenAlgorithm algorithm(JsonObject header) {
-        if (!(header.getValue("alg") instanceof String name)) {
-            throw invalid("the token has no algorithm (alg)");
-        }
-        return TokenAlgorithm.ofName(name)
+    private TokenAlgorithm algorithm(JWSHeader header) {
+        return TokenAlgorithm.ofName(header.getAlgorithm().getName())
                 .filter(algorithms::contains)
                 .orElseThrow(() ->
                         invalid("this server does not accept the token's algorithm (alg); it accepts " + algorithms));
     }
 
-    private static String keyId(JsonObject header) {
-        if (header.containsKey("crit")) {
-            throw invalid("the token requires an unknown extension (crit)");
-        }
-        if (!(header.getValue("kid", "") instanceof String keyId)) {
-            throw invalid("the token's key id is not a string (kid)");
-        }
-        return keyId;
-    }
-
     /** @return all entries for the key that has signed the token. The same key can be listed several times, for different issuers */
-    private List<TokenKey> signers(TokenAlgorithm algorithm, String keyId, byte[] signed, byte[] signature) {
+    private List<TokenKey> signers(TokenAlgorithm algorithm, String keyId, JWSObject token) {
         List<TokenKey> candidates = keys.get().stream()
                 .filter(key -> key.algorithms().contains(algorithm))
                 .filter(key -> keyId.isEmpty() || key.id() == null || key.id().equals(keyId))
                 .toList();
         for (TokenKey candidate : candidates) {
-            if (isSignedBy(algorithm, candidate, signed, signature)) {
+            if (candidate.hasSigned(token)) {
                 return candidates.stream()
                         .filter(key -> key.key().equals(candidate.key()))
                         .toList();
@@ -207,15 +205,5 @@ public final class TokenVerifier {
         }
         boolean isKeyKnown = algorithm.isSymmetric() || candidates.stream().anyMatch(key -> keyId.equals(key.id()));
         throw new LoginRefusedException(ErrorCode.TOKEN_INVALID, reason, isKeyKnown ? null : keyId);
-    }
-
-    private static boolean isSignedBy(TokenAlgorithm algorithm, TokenKey key, byte[] signed, byte[] signature) {
-        try {
-            return algorithm.isSignedBy(key.key(), signed, signature);
-        } catch (SignatureException e) {
-            return false; // the signature has a wrong length
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a validated key cannot be used", e);
-        }
     }
 }

@@ -11,11 +11,13 @@ import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
 import io.rtmlocks.support.outbound.HttpUrl;
 import io.rtmlocks.support.reload.FileWatcher;
+import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -61,6 +63,7 @@ public final class LoginKeys {
 
     /** Creates an authenticator that reloads the key file and refreshes the provider's keys until the {@link Vertx} is closed. */
     public Authenticator authenticator(Vertx vertx, FileWatcher files) {
+        Failures.reportIfFailed(CompletableFuture.runAsync(TokenVerifier::warmUp));
         if (keyFile != null) {
             keyFile.watch(files);
         }

@@ -102,10 +102,12 @@ class KeyFileTest {
                 arguments(KeyPairs.pem(RSA.getPrivate()), "contains a PRIVATE KEY"),
                 arguments(KeyPairs.pem(RSA.getPublic()).replace("PUBLIC", "RSA PUBLIC"), "contains a RSA PUBLIC KEY"),
                 arguments(KeyPairs.pem(KeyPairs.shortRsa().getPublic()), "2048 bits"),
-                arguments(KeyPairs.pem(KeyPairs.of("Ed448").getPublic()), "neither RSA nor EC"),
+                arguments(KeyPairs.pem(KeyPairs.of("Ed448").getPublic()), "must be an RSA key, an Ed25519 key"),
                 arguments("{", "not a valid JSON Web Key Set"),
                 arguments("{\n\"keys\":[],}", "not a JSON object (line 2)"),
-                arguments(KeyPairs.keySet(rsa.copy().put("kty", "rsa")), "its kty must be RSA, EC or OKP"),
+                arguments(KeyPairs.keySet(rsa.copy().put("kty", "rsa")), "\"kty\" parameter: rsa"),
+                arguments(
+                        KeyPairs.keySet(KeyPairs.jwk("e1", EC.getPublic()).put("x", "AQAB")), "not on the P-256 curve"),
                 arguments("{}", "no list of public keys"),
                 arguments("{\"keys\":[]}", "no public key"),
                 arguments(KeyPairs.keySet(ed.copy().put("x", "AQAB")), "must have 32 bytes"),
@@ -116,8 +118,8 @@ class KeyFileTest {
                 arguments("{\"keys\":{}}", "not a valid JSON Web Key Set"),
                 arguments(KeyPairs.keySet(rsa.copy().put("d", "AQAB")), "private key"),
                 arguments(KeyPairs.keySet(rsa.copy().put("n", "AQAB")), "the key with kid r1 cannot be read"),
-                arguments(KeyPairs.keySet(rsa.copy().put("n", 1)), "the n of a key is not base64url"),
-                arguments(KeyPairs.keySet(rsa.copy().put("n", "%")), "the n of a key is not base64url"));
+                arguments(KeyPairs.keySet(rsa.copy().put("n", 1)), "member n"),
+                arguments(KeyPairs.keySet(rsa.copy().put("n", "%")), "the key with kid r1 cannot be read"));
     }
 
     @ParameterizedTest
@@ -140,7 +142,7 @@ class KeyFileTest {
         write(KeyPairs.pem(EC.getPublic()));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> KeyFile.privateKey(path()))
-                .withMessageContaining("contains a PUBLIC KEY, but a PRIVATE KEY is needed");
+                .withMessageContaining("the PUBLIC KEY cannot be used: a PRIVATE KEY");
         write("");
         assertThatIllegalArgumentException().isThrownBy(() -> KeyFile.privateKey(path()));
     }

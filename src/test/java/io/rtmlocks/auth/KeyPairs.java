@@ -20,7 +20,6 @@ import java.security.spec.ECGenParameterSpec;
 import java.security.spec.RSAKeyGenParameterSpec;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -100,9 +99,7 @@ public final class KeyPairs {
         }
         if (key instanceof EdECPublicKey) {
             byte[] encoded = key.getEncoded();
-            return jwk.put("kty", "OKP")
-                    .put("crv", "Ed25519")
-                    .put("x", TokenBuilder.base64(Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length)));
+            return jwk.put("kty", "OKP").put("crv", "Ed25519").put("x", number(new BigInteger(1, encoded), 32));
         }
         ECPublicKey ec = (ECPublicKey) key;
         return jwk.put("kty", "EC")

@@ -18,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.util.Base64;
 import java.util.List;
@@ -61,7 +63,10 @@ class TicketSignerTest {
         byte[] signature = Base64.getUrlDecoder().decode(ticket.substring(end + 1));
         for (TokenKey key : KeyParser.publicKeys(signer.keySet().encode()).keys()) {
             if (part(ticket, 0).getString("kid").equals(key.id())) {
-                return key.algorithm().isSignedBy(key.key(), content, signature);
+                Signature check = Signature.getInstance("SHA256withECDSAinP1363Format");
+                check.initVerify((PublicKey) key.key());
+                check.update(content);
+                return check.verify(signature);
             }
         }
         return false;

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A token is valid only if it passes every check. Each invalid token is refused with its reason. */
 class TokenVerifierTest {
     private static final long NOW = 1_000_000_000;
+    private static final String MALFORMED = "three parts and a valid header";
 
     private static final String SECRET_TEXT = "a secret that is long enough to sign";
     private static final TokenKey SECRET = TokenKey.ofSecret(SECRET_TEXT);
@@ -68,7 +74,12 @@ class TokenVerifierTest {
                 arguments("without typ", sign(new JsonObject().put("alg", "HS256"), claims(), SECRET)),
                 arguments(
                         "a key in the header is ignored",
-                        sign(header("HS256").put("jwk", new JsonObject()).put("jku", "https://x"), claims(), SECRET)),
+                        sign(
+                                header("HS256")
+                                        .put("jwk", KeyPairs.jwk("e1", EC.getPublic()))
+                                        .put("jku", "https://x"),
+                                claims(),
+                                SECRET)),
                 arguments("start time in the past", sign(claims().put("nbf", NOW))),
                 arguments("starts within the leeway", sign(claims().put("nbf", NOW + 5))),
                 arguments("expired within the leeway", sign(claims().put("exp", NOW - 4))),
@@ -92,24 +103,26 @@ class TokenVerifierTest {
         return Stream.of(
                 refused("none at all", null, "requires a token"),
                 refused("empty", "", "requires a token"),
-                refused("one part", "abc", "three parts"),
-                refused("two parts", parts[0] + '.' + content, "three parts"),
-                refused("four parts", good + ".e30", "three parts"),
-                refused("five parts, as an encrypted token has", good + ".e30.e30", "three parts"),
-                refused("nothing but dots", "..", "header is not JSON"),
+                refused("one part", "abc", MALFORMED),
+                refused("two parts", parts[0] + '.' + content, MALFORMED),
+                refused("four parts", good + ".e30", MALFORMED),
+                refused("five parts, as an encrypted token has", good + ".e30.e30", MALFORMED),
+                refused("nothing but dots", "..", MALFORMED),
                 refused("huge", good + "A".repeat(60_000), "token's signature"),
-                refused("no base64", "%%%.###.!!!", "header is not base64url"),
-                refused("control characters and other scripts", "\0\n.\u202e.日本", "header is not base64url"),
+                refused("no base64", "%%%.###.!!!", MALFORMED),
+                refused("control characters and other scripts", "\0\n.\u202e.日本", MALFORMED),
                 refused("padded", good + "=", "signature is not canonical base64url"),
                 refused(
                         "unused bits are set",
                         good.substring(0, good.length() - 1) + withOtherLastCharacter(good),
                         "base64url"),
-                refused("standard base64", parts[0] + '.' + content + ".+/+/", "signature is not base64url"),
-                refused("header no JSON", base64("{") + '.' + content + '.' + parts[2], "header is not JSON"),
-                refused("header no object", base64("[1]") + '.' + content + '.' + parts[2], "not a JSON object"),
-                refused("header null", base64("null") + '.' + content + '.' + parts[2], "not a JSON object"),
-                refused("header deep", base64("[".repeat(3_000)) + '.' + content + '.' + parts[2], "not JSON"),
+                refused("standard base64", parts[0] + '.' + content + ".+/+/", "signature is not canonical base64url"),
+                refused("header no JSON", base64("{") + '.' + content + '.' + parts[2], MALFORMED),
+                refused("header no object", base64("[1]") + '.' + content + '.' + parts[2], MALFORMED),
+                refused("header huge", sign(header("HS256").put("x", "x".repeat(30_000)), claims(), SECRET), MALFORMED),
+                refused("alg twice", sign(base64("{\"alg\":\"none\",\"alg\":\"HS256\"}"), content, SECRET), MALFORMED),
+                refused("header null", base64("null") + '.' + content + '.' + parts[2], MALFORMED),
+                refused("header deep", base64("[".repeat(3_000)) + '.' + content + '.' + parts[2], MALFORMED),
                 refused(
                         "content no object",
                         sign(base64(header("HS256").encode()), base64("7"), SECRET),
@@ -120,7 +133,7 @@ class TokenVerifierTest {
         String good = sign(claims());
         String[] parts = good.split("\\.");
         return Stream.of(
-                refused("no signature", parts[0] + '.' + parts[1] + '.', "token's signature"),
+                refused("no signature", parts[0] + '.' + parts[1] + '.', MALFORMED),
                 refused(
                         "the signature of another content",
                         parts[0] + '.' + base64(claims().put("a", 1).encode()) + '.' + parts[2],
@@ -130,21 +143,22 @@ class TokenVerifierTest {
                         "another secret",
                         sign(header("HS256"), claims(), TokenKey.ofSecret(SECRET_TEXT + "x")),
                         "token's signature"),
-                refused("alg none", base64(header("none").encode()) + '.' + parts[1] + '.', "(alg)"),
-                refused("alg None", base64(header("None").encode()) + '.' + parts[1] + '.', "(alg)"),
-                refused("alg none, signed", sign(header("none"), claims(), SECRET), "(alg)"),
+                refused("alg none", base64(header("none").encode()) + '.' + parts[1] + '.', MALFORMED),
+                refused("alg None", base64(header("None").encode()) + '.' + parts[1] + '.', MALFORMED),
+                refused("alg none, signed", sign(header("none"), claims(), SECRET), MALFORMED),
                 refused("alg in other letters", sign(header("hs256"), claims(), SECRET), "(alg)"),
                 refused("unsupported alg", sign(header("HS512"), claims(), SECRET), "(alg)"),
-                refused("no alg", sign(new JsonObject().put("typ", "JWT"), claims(), SECRET), "(alg)"),
+                refused("no alg", sign(new JsonObject().put("typ", "JWT"), claims(), SECRET), MALFORMED),
                 refused(
                         "alg that is a list",
                         sign(new JsonObject().put("alg", list("HS256")), claims(), SECRET),
-                        "(alg)"));
+                        MALFORMED));
     }
 
     static Stream<Arguments> signedWithAnotherKey() {
         String rs256 = base64(header("RS256").encode()) + '.' + base64(claims().encode()) + '.';
         String es256 = base64(header("ES256").encode()) + '.' + base64(claims().encode()) + '.';
+        KeyPair stranger = KeyPairs.of("ES256");
         TokenKey publicAsSecret =
                 new TokenKey(null, TokenAlgorithm.HS256, new SecretKeySpec(RSA_PUBLIC_PEM, "HmacSHA256"));
         TokenKey encodedAsSecret = new TokenKey(
@@ -185,13 +199,22 @@ class TokenVerifierTest {
                         "EdDSA with a signature of ES256",
                         sign(header("EdDSA"), claims(), EC_SIGNER),
                         "token's signature"),
+                refused(
+                        "ES256 with the key in the header",
+                        sign(
+                                header("ES256").put("jwk", KeyPairs.jwk("e1", stranger.getPublic())),
+                                claims(),
+                                TokenKey.of(null, stranger.getPrivate())),
+                        "token's signature"),
+                refused("crit without entries", sign(header("HS256").put("crit", list()), claims(), SECRET), "(crit)"),
+                refused("unencoded content", sign(header("HS256").put("b64", false), claims(), SECRET), "(crit)"),
                 refused("RS256 of zeros", rs256 + base64(new byte[256]), "token's signature"),
                 refused("an unknown key", sign(header("RS256").put("kid", "r2"), claims(), RSA_SIGNER), "(kid)"),
                 refused(
                         "the key of another algorithm",
                         sign(header("RS256").put("kid", "e1"), claims(), RSA_SIGNER),
                         "(kid)"),
-                refused("kid no text", sign(header("RS256").put("kid", 1), claims(), RSA_SIGNER), "(kid)"),
+                refused("kid no text", sign(header("RS256").put("kid", 1), claims(), RSA_SIGNER), MALFORMED),
                 refused(
                         "crit",
                         sign(header("HS256").put("crit", list("b64")).put("b64", false), claims(), SECRET),
@@ -246,6 +269,35 @@ class TokenVerifierTest {
         assertThat(refusal.reason()).contains(reason).doesNotContain(SECRET_TEXT);
     }
 
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HS256")
+    void everyPublicKeyAlgorithm_signsAndVerifies(TokenAlgorithm algorithm) {
+        KeyPair pair = switch (algorithm) {
+            case ES256 -> EC;
+            case ES384 -> KeyPairs.ec("secp384r1");
+            case ES512 -> KeyPairs.ec("secp521r1");
+            case EDDSA -> ED;
+            default -> RSA;
+        };
+        String token = new TokenBuilder("bob", Instant.ofEpochSecond(NOW))
+                .sign(new TokenKey(null, algorithm, pair.getPrivate()));
+        TokenVerifier ofPair = new TokenVerifier(
+                Set.of(algorithm), ClaimRules.of("", ""), () -> List.of(TokenKey.of(null, pair.getPublic())));
+
+        assertThat(ofPair.verify(token, NOW * 1_000).algorithm()).isEqualTo(algorithm);
+    }
+
+    @Test
+    void userIdBeyond64Bits_isExact() {
+        String id = "108234567890123456789";
+        ClaimRules rules = new ClaimRules(Set.of(), Set.of("locks"), "aud", "id", 0, Rights.NONE, List.of(), null);
+        TokenVerifier byId = new TokenVerifier(Set.of(TokenAlgorithm.HS256), rules, () -> KEYS);
+
+        assertThat(byId.verify(sign(claims().put("id", new BigInteger(id))), NOW * 1_000)
+                        .userId())
+                .isEqualTo(id);
+    }
+
     @Test
     void algorithmNotConfigured_isRefused() {
         TokenVerifier onlyRsa =
@@ -273,7 +325,7 @@ class TokenVerifierTest {
 
     /** Verifies the example of RFC 7515, appendix A.1. */
     @Test
-    void tokenOfRfc7515_hasAValidSignature() throws GeneralSecurityException {
+    void tokenOfRfc7515_hasAValidSignature() {
         String token =
                 "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9.eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6"
                         + "Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ.dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
@@ -357,9 +409,9 @@ class TokenVerifierTest {
     private static String sign(String header, String claims, TokenKey key) {
         String signed = header + '.' + claims;
         try {
-            byte[] signature = key.algorithm().sign(key.key(), signed.getBytes(StandardCharsets.US_ASCII));
-            return signed + '.' + base64(signature);
-        } catch (GeneralSecurityException e) {
+            JWSHeader ofKey = new JWSHeader(JWSAlgorithm.parse(key.algorithm().toString()));
+            return signed + '.' + key.signer().sign(ofKey, signed.getBytes(StandardCharsets.US_ASCII));
+        } catch (JOSEException e) {
             throw new AssertionError(e);
         }
     }

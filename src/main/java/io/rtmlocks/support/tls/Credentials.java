@@ -2,6 +2,7 @@
 package io.rtmlocks.support.tls;
 
 import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.JksOptions;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,9 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
 
     /** The format of the key store requires a password. The store never leaves memory. */
     private static final String PASSWORD = "in-memory";
+
+    /** The first byte of a certificate in the binary format DER. */
+    private static final String DER_SEQUENCE = "0";
 
     private static final long VALIDITY_CHECK_MILLIS = 500;
     private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
@@ -47,12 +52,26 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
      * @throws UnusablePemException if a file is unreadable, the key does not match the certificate, or the certificate is not valid now
      */
     public static Credentials read(Path certificateFile, Path privateKeyFile) throws UnusablePemException {
-        return of(
-                certificateFile,
-                PemFiles.read(certificateFile),
-                privateKeyFile,
-                PemFiles.read(privateKeyFile),
-                Instant.now());
+        List<X509Certificate> chain = readTrustAnchors(certificateFile);
+        Credentials credentials = new Credentials(decode(privateKeyFile, Credentials::privateKeyIn), chain);
+        Instant now = Instant.now();
+        if (!credentials.isKeyOfCertificate()) {
+            throw new UnusablePemException(
+                    privateKeyFile, "the key does not match the certificate in " + certificateFile);
+        }
+        if (now.isAfter(credentials.expiresAt())) {
+            throw new UnusablePemException(
+                    certificateFile, "the certificate expired at " + credentials.expiresAt() + ": renew it");
+        }
+        Instant validFrom = chain.get(0).getNotBefore().toInstant();
+        if (now.isBefore(validFrom)) {
+            throw new UnusablePemException(
+                    certificateFile,
+                    "the certificate is not valid before " + validFrom + ", but the clock of this machine says " + now
+                            + ": use another certificate, or set the clock",
+                    true);
+        }
+        return credentials;
     }
 
     /**
@@ -76,30 +95,6 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
         }
     }
 
-    static Credentials of(
-            Path certificateFile, TextFile certificateText, Path privateKeyFile, TextFile privateKeyText, Instant now)
-            throws UnusablePemException {
-        List<X509Certificate> chain = PemFiles.parseCertificates(certificateFile, certificateText);
-        Credentials credentials = new Credentials(PemFiles.parsePrivateKey(privateKeyFile, privateKeyText), chain);
-        if (!credentials.isKeyOfCertificate()) {
-            throw new UnusablePemException(
-                    privateKeyFile, "the key does not match the certificate in " + certificateFile);
-        }
-        if (now.isAfter(credentials.expiresAt())) {
-            throw new UnusablePemException(
-                    certificateFile, "the certificate expired at " + credentials.expiresAt() + ": renew it");
-        }
-        Instant validFrom = chain.get(0).getNotBefore().toInstant();
-        if (now.isBefore(validFrom)) {
-            throw new UnusablePemException(
-                    certificateFile,
-                    "the certificate is not valid before " + validFrom + ", but the clock of this machine says " + now
-                            + ": use another certificate, or set the clock",
-                    true);
-        }
-        return credentials;
-    }
-
     /** The expiry of the certificate, not of its chain. */
     Instant expiresAt() {
         return certificateChain.get(0).getNotAfter().toInstant();
@@ -107,7 +102,39 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
 
     /** @throws UnusablePemException if the file contains no readable certificate */
     public static List<X509Certificate> readTrustAnchors(Path file) throws UnusablePemException {
-        return PemFiles.parseCertificates(file, PemFiles.read(file));
+        return decode(file, Credentials::certificatesIn);
+    }
+
+    private static <T> T decode(Path file, Function<TextFile, T> decoder) throws UnusablePemException {
+        try {
+            return decoder.apply(TextFile.read(file));
+        } catch (UnreadableFileException e) {
+            throw new UnusablePemException(file, "the file cannot be read: " + e.reason());
+        } catch (IllegalArgumentException e) {
+            throw new UnusablePemException(file, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static List<X509Certificate> certificatesIn(TextFile file) {
+        List<Pem> blocks = Pem.parse(file.lenientText());
+        List<X509Certificate> chain = blocks.isEmpty() && file.lenientText().startsWith(DER_SEQUENCE)
+                ? Pem.certificatesIn(file.bytes())
+                : blocks.stream()
+                        .filter(Pem::hasCertificates)
+                        .flatMap(block -> block.certificates().stream())
+                        .toList();
+        if (chain.isEmpty()) {
+            throw new IllegalArgumentException("the file contains no certificate");
+        }
+        return chain;
+    }
+
+    private static PrivateKey privateKeyIn(TextFile file) {
+        return Pem.parse(file.lenientText()).stream()
+                .filter(Pem::isPrivateKey)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the file contains no private key in PEM"))
+                .privateKey();
     }
 
     private boolean isKeyOfCertificate() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.support.tls;
 
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,9 +44,29 @@ public final class TrustedAuthorities {
                     .map(Path::of)
                     .filter(Files::isRegularFile)
                     .findFirst()
-                    .ifPresent(bundle -> authorities.addAll(PemFiles.usableCertificates(bundle)));
+                    .ifPresent(bundle -> authorities.addAll(usableCertificates(bundle)));
         }
         return authorities;
+    }
+
+    private static List<X509Certificate> usableCertificates(Path bundle) {
+        try {
+            return Pem.parse(TextFile.read(bundle).lenientText()).stream()
+                    .filter(block -> block.label().equals("CERTIFICATE"))
+                    .flatMap(TrustedAuthorities::ifUsable)
+                    .toList();
+        } catch (UnreadableFileException | IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+
+    /** One certificate in the machine's bundle that Java cannot parse must not stop the program. */
+    private static Stream<X509Certificate> ifUsable(Pem block) {
+        try {
+            return block.certificates().stream();
+        } catch (IllegalArgumentException e) {
+            return Stream.empty();
+        }
     }
 
     /** Trusts exactly these authorities. */

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
@@ -17,7 +16,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A file gives the same text however it was saved. One whose text could only be guessed is refused with the line. */
 class TextFileTest {
     private static final String TEXT = "first: ü\nsecond: 日本 🔒\n";
-    private static final String PEM = "-----BEGIN A-----\nAQID\nBA==\n-----END A-----\n";
 
     @ParameterizedTest
     @EnumSource
@@ -46,33 +44,6 @@ class TextFileTest {
         assertRefused(("first\n" + new String("appended".getBytes(UTF_16LE), UTF_8)).getBytes(UTF_8), "line 2");
         assertRefused(Arrays.copyOf(utf16, utf16.length - 1), "line 2 is not UTF-16LE text");
         assertRefused(new byte[8], "line 1");
-    }
-
-    @Test
-    void pem_mayBeIndentedOrOnOneLineOrHaveCommentsInAnyEncoding() {
-        for (String text : new String[] {PEM.indent(4), PEM.replace('\n', ' '), "subject=Müller\n" + PEM}) {
-            assertThat(PemBlock.parse(TextFile.of(text.getBytes(ISO_8859_1)).lenientText()))
-                    .singleElement()
-                    .satisfies(block -> assertThat(block.bytes()).containsExactly(1, 2, 3, 4));
-        }
-    }
-
-    @Test
-    void pemBlockThatIsCommentedOut_isIgnored() {
-        assertThat(PemBlock.parse(PEM.replaceAll("(?m)^", "# ") + PEM.replace(" A-", " B-")))
-                .extracting(PemBlock::label)
-                .containsExactly("B");
-    }
-
-    @Test
-    void damagedPem_isRefusedWithTheCause() {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> PemBlock.parse(PEM + PEM.substring(0, 20)))
-                .withMessageContaining("-----END A----- is missing");
-        assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () -> PemBlock.parse(PEM.replace("\n", "\\n")).get(0).bytes())
-                .withMessageContaining("replace each \\n with a line break");
     }
 
     private static void assertRefused(byte[] bytes, String reason) {
