@@ -21,12 +21,6 @@ public final class LogEscaper {
         return this;
     }
 
-    /** Appends a number. JSON has no infinity and no NaN, so these become strings. */
-    LogEscaper number(Object value) {
-        String text = value.toString();
-        return text.startsWith("-I") || text.equals("NaN") || text.startsWith("I") ? quoted(text) : raw(text);
-    }
-
     /** Appends a JSON string. */
     public LogEscaper quoted(String text) {
         out.append('"');

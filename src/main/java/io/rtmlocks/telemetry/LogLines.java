@@ -5,6 +5,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import io.rtmlocks.wire.UnicodeText;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -46,24 +48,21 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
     }
 
     static String toJson(ILoggingEvent event) {
-        LogEscaper out =
-                new LogEscaper().raw("{\"time\":").quoted(event.getInstant().toString());
-        out.raw(",\"level\":").quoted(event.getLevel().toString());
+        JsonObject line = JsonObject.of("time", event.getInstant().toString(), "level", event.getLevel().toString());
         for (KeyValuePair pair : keyValues(event)) {
-            out.raw(",").quoted(pair.key).raw(":");
-            if (pair.value instanceof Number || pair.value instanceof Boolean) {
-                out.number(pair.value);
-            } else {
-                out.quoted(String.valueOf(pair.value));
-            }
+            line.put(pair.key, plainValue(pair));
         }
-        out.raw(",\"message\":").quoted(event.getFormattedMessage());
-        out.raw(",\"logger\":").quoted(event.getLoggerName());
+        line.put("message", event.getFormattedMessage()).put("logger", event.getLoggerName());
         IThrowableProxy thrown = event.getThrowableProxy();
         if (thrown != null) {
-            out.raw(",\"error\":").quoted(ThrowableProxyUtil.asString(thrown).stripTrailing());
+            line.put("error", ThrowableProxyUtil.asString(thrown).stripTrailing());
         }
-        return out.raw("}\n").toString();
+        return new LogEscaper().escaped(UnicodeText.wellFormed(line.encode())).raw("\n").toString();
+    }
+
+    /** A number or a boolean as it is, and any other value as a string. */
+    static Object plainValue(KeyValuePair pair) {
+        return pair.value instanceof Number || pair.value instanceof Boolean ? pair.value : String.valueOf(pair.value);
     }
 
     static String toText(ILoggingEvent event) {

@@ -9,9 +9,14 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.spi.ConfigurationEvent;
 import ch.qos.logback.core.spi.ConfigurationEventListener;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.slf4j.event.KeyValuePair;
@@ -20,8 +25,8 @@ import org.slf4j.event.KeyValuePair;
  * Writes the log on a thread of its own, so that no other thread waits for a pipe or a disk. It wraps every appender, including those from
  * a user's {@code logback.xml}, and wraps them again when Logback rereads that file. Thread-safe.
  *
- * <p>When the queue is full, its oldest line is dropped and counted. Logback's {@code AsyncAppender} would drop the newest, which may be
- * the one that says why the process ends.
+ * <p>When the queue is full, its oldest line is dropped and counted. Logback's {@code AsyncAppender} counts nothing, and drops the
+ * newest line, which may be the one that says why the process ends.
  */
 public final class LogQueue implements AutoCloseable {
 
@@ -31,18 +36,16 @@ public final class LogQueue implements AutoCloseable {
     static final int LAST_LINES = 32;
 
     private static final long FLUSH_STEP_MILLIS = 1_000;
+    private static final String THREAD_NAME = "log-writer";
     private static final AtomicLong DROPPED_LINES = new AtomicLong();
-
-    private record Line(Appender<ILoggingEvent> appender, ILoggingEvent event) {}
 
     private final LoggerContext context;
     private final Logger log;
     private final ConfigurationEventListener reconfiguration = this::onConfigurationEvent;
-    private final Deque<Line> lines = new ArrayDeque<>();
-    private final Thread writer = new Thread(this::writeLines, "log-writer");
-    private long unreportedDrops;
-    private boolean isWriting;
-    private boolean isClosed;
+    private final AtomicLong unreportedDrops = new AtomicLong();
+    private final BlockingQueue<Runnable> lines = new ArrayBlockingQueue<>(LINES_MAX);
+    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, lines, LogQueue::newThread, (line, full) -> makeRoomFor(line));
 
     private LogQueue(LoggerContext context) {
         this.context = context;
@@ -52,11 +55,16 @@ public final class LogQueue implements AutoCloseable {
     /** Routes all log lines of this Logback context through a new queue, until {@link #close} is called. */
     public static LogQueue install(LoggerContext context) {
         LogQueue queue = new LogQueue(context);
-        queue.writer.setDaemon(true);
-        queue.writer.start();
+        queue.writer.prestartCoreThread();
         context.addConfigurationEventListener(queue.reconfiguration);
         queue.attach();
         return queue;
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, THREAD_NAME);
+        thread.setDaemon(true);
+        return thread;
     }
 
     private void onConfigurationEvent(ConfigurationEvent event) {
@@ -87,68 +95,49 @@ public final class LogQueue implements AutoCloseable {
         return DROPPED_LINES.get();
     }
 
-    private synchronized void add(Line line) {
-        keepNewest(LINES_MAX - 1);
-        lines.add(line);
-        notifyAll();
+    private void makeRoomFor(Runnable line) {
+        while (!lines.offer(line)) {
+            keepNewest(LINES_MAX - 1);
+        }
     }
 
     private void keepNewest(int count) {
         while (lines.size() > count) {
-            lines.remove();
-            unreportedDrops++;
-            DROPPED_LINES.incrementAndGet();
+            Runnable oldest = lines.poll();
+            // A future is not a line, but the marker that awaitWritten waits for.
+            if (oldest != null && !(oldest instanceof Future)) {
+                unreportedDrops.incrementAndGet();
+                DROPPED_LINES.incrementAndGet();
+            }
         }
     }
 
-    private void writeLines() {
-        while (true) {
-            Line next;
-            long drops;
-            synchronized (this) {
-                isWriting = false;
-                notifyAll();
-                while (lines.isEmpty()) {
-                    if (isClosed || !await(0)) {
-                        return;
-                    }
-                }
-                isWriting = true;
-                next = lines.remove();
-                drops = unreportedDrops;
-                unreportedDrops = 0;
-            }
-            if (drops > 0) {
-                LogEvent.LOG_LINES_DROPPED.log(log, "lines", drops);
-            }
-            next.appender.doAppend(next.event);
+    private void write(Appender<ILoggingEvent> appender, ILoggingEvent event) {
+        long drops = unreportedDrops.getAndSet(0);
+        if (drops > 0) {
+            LogEvent.LOG_LINES_DROPPED.log(log, "lines", drops);
         }
+        appender.doAppend(event);
     }
 
-    /** Waits until the queued lines are written, for two seconds at most. After one second, only the newest lines are kept. */
-    public synchronized void flush() {
+    /** Like {@link #awaitWritten}, but then keeps only the newest lines, and waits another second for those. */
+    public boolean flush() {
         awaitWritten();
         keepNewest(LAST_LINES);
-        awaitWritten();
+        return awaitWritten();
     }
 
-    /** Waits until the queued lines are written, for one second at most. */
-    public synchronized void awaitWritten() {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FLUSH_STEP_MILLIS);
-        long leftMillis = FLUSH_STEP_MILLIS;
-        while ((isWriting || !lines.isEmpty()) && leftMillis > 0 && await(leftMillis)) {
-            leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
-        }
-    }
-
-    /** @return false if the thread was interrupted */
-    @SuppressWarnings("WaitNotInLoop") // the callers loop
-    private boolean await(long millis) {
+    /** Waits until the queued lines are written, for one second at most, and returns whether they are. */
+    public boolean awaitWritten() {
+        FutureTask<Boolean> marker = new FutureTask<>(() -> true);
+        writer.execute(marker);
         try {
-            wait(millis);
-            return true;
+            return marker.get(FLUSH_STEP_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            writer.remove(marker);
             return false;
         }
     }
@@ -156,16 +145,14 @@ public final class LogQueue implements AutoCloseable {
     /** Flushes the queue. If that empties it, later lines are written directly again. */
     @Override
     public synchronized void close() {
-        flush();
-        if (!isWriting && lines.isEmpty()) {
+        if (flush()) {
             context.removeConfigurationEventListener(reconfiguration);
             forEachAppender((logger, appender) -> {
                 if (appender instanceof QueuedAppender queued) {
                     queued.detach();
                 }
             });
-            isClosed = true;
-            notifyAll();
+            writer.shutdown();
         }
     }
 
@@ -202,7 +189,7 @@ public final class LogQueue implements AutoCloseable {
 
         @Override
         protected void append(ILoggingEvent event) {
-            if (Thread.currentThread().equals(writer)) {
+            if (Thread.currentThread().getName().equals(THREAD_NAME)) {
                 target.doAppend(event);
                 return;
             }
@@ -214,14 +201,12 @@ public final class LogQueue implements AutoCloseable {
                 own.setKeyValuePairs(
                         own.getKeyValuePairs().stream().map(LogQueue::frozen).toList());
             }
-            add(new Line(target, event));
+            writer.execute(() -> write(target, event));
         }
     }
 
     /** Converts the value to a string now, because a mutable value such as a collection may change before its line is written. */
     private static KeyValuePair frozen(KeyValuePair pair) {
-        return pair.value instanceof Number || pair.value instanceof Boolean
-                ? pair
-                : new KeyValuePair(pair.key, String.valueOf(pair.value));
+        return new KeyValuePair(pair.key, LogLines.plainValue(pair));
     }
 }
