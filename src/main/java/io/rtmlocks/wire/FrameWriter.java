@@ -156,7 +156,7 @@ public final class FrameWriter {
 
     /** Like {@link #lockSnapshot}, but packed, for a {@code compact} subscription to a large channel. */
     public static String packedLockSnapshot(ChannelKey channel, long seq, List<LockView> locks, long utcMillis) {
-        return packed(
+        return PackedList.frame(
                 locks,
                 out -> out.text("event", "lock")
                         .text("eventType", "SNAPSHOT")
@@ -167,12 +167,7 @@ public final class FrameWriter {
 
     /** Several events in one frame, for a {@code compact} subscription. */
     public static String batch(List<? extends Described> events) {
-        return packed(events, out -> out.text("event", "batch"));
-    }
-
-    private static String packed(List<? extends Described> objects, Described otherFields) {
-        String head = JsonText.of(otherFields);
-        return head.substring(0, head.length() - 1) + ",\"packed\":" + PackedList.of(objects) + "}";
+        return PackedList.frame(events, out -> out.text("event", "batch"));
     }
 
     private static Described.FieldWriter writeHeader(

@@ -20,87 +20,88 @@ final class JsonText implements Described.FieldWriter {
 
     private final JsonGenerator json;
 
-    private JsonText(JsonGenerator json) {
+    JsonText(JsonGenerator json) {
         this.json = json;
     }
 
-    private interface Write {
-        void run() throws IOException;
+    /** Writes one JSON value. */
+    interface Value {
+        void writeTo(JsonGenerator json) throws IOException;
     }
 
-    static String of(Described value) {
+    static String of(Described fields) {
+        return write(objectOf(fields));
+    }
+
+    static String write(Value value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text).setHighestNonEscapedChar('~')) {
-            new JsonText(json).writeObject(value);
+            value.writeTo(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
     }
 
-    /**
-     * Returns the JSON of a single field's value, without the field's name.
-     *
-     * @param member writes exactly one field
-     */
-    static String valueOf(Described member) {
-        String json = of(member);
-        return json.substring(json.indexOf(':') + 1, json.length() - 1);
+    static Value objectOf(Described fields) {
+        return json -> {
+            json.writeStartObject();
+            fields.describe(new JsonText(json));
+            json.writeEndObject();
+        };
     }
 
-    static String quoted(String text) {
-        return valueOf(out -> out.text("", text));
-    }
-
-    @Override
-    public Described.FieldWriter text(String name, String value) {
-        return field(name, () -> json.writeString(UnicodeText.wellFormed(value)));
-    }
-
-    @Override
-    public Described.FieldWriter number(String name, long value) {
-        return field(name, () -> json.writeNumber(value));
-    }
-
-    @Override
-    public Described.FieldWriter flag(String name, boolean value) {
-        return field(name, () -> json.writeBoolean(value));
-    }
-
-    @Override
-    public Described.FieldWriter object(String name, Described value) {
-        return field(name, () -> writeObject(value));
-    }
-
-    @Override
-    public Described.FieldWriter list(String name, Collection<? extends Described> values) {
-        return field(name, () -> {
+    static Value listOf(Collection<? extends Described> values) {
+        return json -> {
             json.writeStartArray();
             for (Described value : values) {
-                writeObject(value);
+                objectOf(value).writeTo(json);
             }
             json.writeEndArray();
-        });
+        };
+    }
+
+    static Value mapOf(Map<String, ? extends Described> values) {
+        return objectOf(out -> values.forEach((key, value) -> out.object(UnicodeText.wellFormed(key), value)));
     }
 
     @Override
-    public Described.FieldWriter map(String name, Map<String, ? extends Described> values) {
-        return object(name, out -> values.forEach((key, value) -> out.object(UnicodeText.wellFormed(key), value)));
+    public JsonText text(String name, String value) {
+        return field(name, out -> out.writeString(UnicodeText.wellFormed(value)));
     }
 
-    private Described.FieldWriter field(String name, Write value) {
+    @Override
+    public JsonText number(String name, long value) {
+        return field(name, out -> out.writeNumber(value));
+    }
+
+    @Override
+    public JsonText flag(String name, boolean value) {
+        return field(name, out -> out.writeBoolean(value));
+    }
+
+    @Override
+    public JsonText object(String name, Described value) {
+        return field(name, objectOf(value));
+    }
+
+    @Override
+    public JsonText list(String name, Collection<? extends Described> values) {
+        return field(name, listOf(values));
+    }
+
+    @Override
+    public JsonText map(String name, Map<String, ? extends Described> values) {
+        return field(name, mapOf(values));
+    }
+
+    private JsonText field(String name, Value value) {
         try {
             json.writeFieldName(name);
-            value.run();
+            value.writeTo(json);
             return this;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private void writeObject(Described value) throws IOException {
-        json.writeStartObject();
-        value.describe(this);
-        json.writeEndObject();
     }
 }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.rtmlocks.lock.model.Described;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 
 /**
  * Writes a list of similar objects column by column, which takes about a tenth of their usual size (protocol/channels.md, "Compact
@@ -25,23 +27,39 @@ final class PackedList {
 
     private PackedList() {}
 
-    /** The JSON of a value that is neither a string nor a number. */
-    private record Verbatim(String json) {}
+    /** A frame that has the objects in its field {@code packed}, after the other fields. */
+    static String frame(List<? extends Described> objects, Described otherFields) {
+        return JsonText.write(json -> {
+            json.writeStartObject();
+            otherFields.describe(new JsonText(json));
+            json.writeFieldName("packed");
+            writePacked(json, objects);
+            json.writeEndObject();
+        });
+    }
 
-    /** @return a JSON object */
-    static String of(List<? extends Described> objects) {
+    private static void writePacked(JsonGenerator json, List<? extends Described> objects) throws IOException {
         Map<String, Group> groups = new LinkedHashMap<>();
-        StringJoiner order = new StringJoiner(",", ",\"order\":[", "]");
+        int[] order = new int[objects.size()];
+        int index = 0;
         for (Described object : objects) {
             Row row = new Row();
             object.describe(row);
             Group group = groups.computeIfAbsent(row.shape.toString(), shape -> new Group(groups.size(), row.names));
             group.rows.add(row.values);
-            order.add(Integer.toString(group.number));
+            order[index++] = group.number;
         }
-        StringJoiner json = new StringJoiner(",", "{\"groups\":[", "]");
-        groups.values().forEach(group -> json.add(group.toJson()));
-        return json + (groups.size() > 1 ? order.toString() : "") + "}";
+        json.writeStartObject();
+        json.writeArrayFieldStart("groups");
+        for (Group group : groups.values()) {
+            group.writeTo(json);
+        }
+        json.writeEndArray();
+        if (groups.size() > 1) {
+            json.writeFieldName("order");
+            json.writeArray(order, 0, order.length);
+        }
+        json.writeEndObject();
     }
 
     /**
@@ -57,26 +75,27 @@ final class PackedList {
             this.names = names;
         }
 
-        String toJson() {
-            StringJoiner same = new StringJoiner(",", "{", "}");
-            StringJoiner each = new StringJoiner(",", "{", "}");
-            Map<List<Object>, String> namesByColumn = new LinkedHashMap<>();
+        void writeTo(JsonGenerator json) throws IOException {
+            Map<String, List<Object>> differing = new LinkedHashMap<>();
+            json.writeStartObject();
+            json.writeNumberField("count", rows.size());
+            json.writeObjectFieldStart("same");
             for (int field = 0; field < names.size(); field++) {
-                String name = JsonText.quoted(names.get(field));
                 List<Object> column = columnOf(field);
                 Object first = column.get(0);
-                if (first instanceof Verbatim verbatim && !Row.isFlag(verbatim)) {
-                    // Repeat a nested object or list for each row, even if all are equal. Otherwise the decoded rows
-                    // would share one mutable value.
-                    each.add(name + ":" + cellsOf(column));
-                } else if (column.stream().allMatch(first::equals)) {
-                    same.add(name + ":" + jsonOf(first));
+                // Repeat a nested object or list for each row, even if all are equal. Otherwise the decoded rows
+                // would share one mutable value.
+                if (first instanceof JsonText.Value || !column.stream().allMatch(first::equals)) {
+                    differing.put(names.get(field), column);
                 } else {
-                    String equalField = namesByColumn.putIfAbsent(column, name);
-                    each.add(name + ":" + (equalField == null ? cellsOf(column) : equalField));
+                    json.writeFieldName(names.get(field));
+                    writeValue(json, first);
                 }
             }
-            return "{\"count\":" + rows.size() + ",\"same\":" + same + ",\"each\":" + each + "}";
+            json.writeEndObject();
+            json.writeFieldName("each");
+            writeColumns(json, differing);
+            json.writeEndObject();
         }
 
         private List<Object> columnOf(int field) {
@@ -84,34 +103,51 @@ final class PackedList {
         }
     }
 
-    private static String jsonOf(Object value) {
-        if (value instanceof String text) {
-            return JsonText.quoted(text);
+    /** In place of a column that equals an earlier one, writes the name of that one. */
+    private static void writeColumns(JsonGenerator json, Map<String, List<Object>> columns) throws IOException {
+        Map<List<Object>, String> namesByColumn = new HashMap<>();
+        json.writeStartObject();
+        for (Map.Entry<String, List<Object>> column : columns.entrySet()) {
+            json.writeFieldName(column.getKey());
+            String equalField = namesByColumn.putIfAbsent(column.getValue(), column.getKey());
+            if (equalField == null) {
+                writeCells(json, column.getValue());
+            } else {
+                json.writeString(equalField);
+            }
         }
-        return value instanceof Verbatim verbatim ? verbatim.json : value.toString();
+        json.writeEndObject();
+    }
+
+    private static void writeValue(JsonGenerator json, Object value) throws IOException {
+        if (value instanceof JsonText.Value nested) {
+            nested.writeTo(json);
+        } else {
+            json.writeObject(value instanceof String text ? UnicodeText.wellFormed(text) : value);
+        }
     }
 
     /**
      * Delta-encodes a column. A number is written as its difference from the previous number. In a string, the prefix that it shares with
      * the previous string is replaced by the length of that prefix.
      */
-    private static String cellsOf(List<Object> column) {
-        StringJoiner cells = new StringJoiner(",", "[", "]");
+    private static void writeCells(JsonGenerator json, List<Object> column) throws IOException {
+        json.writeStartArray();
         long previousNumber = 0;
         String previousText = "";
         for (Object value : column) {
             if (value instanceof Long number) {
-                cells.add(Long.toString(number - previousNumber));
+                json.writeNumber(number - previousNumber);
                 previousNumber = number;
             } else if (value instanceof String text) {
                 int shared = sharedLength(previousText, text);
-                cells.add(jsonOf(Character.forDigit(shared, SHARED_LENGTH_RADIX) + text.substring(shared)));
+                writeValue(json, Character.forDigit(shared, SHARED_LENGTH_RADIX) + text.substring(shared));
                 previousText = text;
             } else {
-                cells.add(jsonOf(value));
+                writeValue(json, value);
             }
         }
-        return cells.toString();
+        json.writeEndArray();
     }
 
     /** The length of the common prefix. It counts only ASCII, so that it is the same in bytes, UTF-16 units and code points. */
@@ -131,16 +167,9 @@ final class PackedList {
      * false. Free locks, which have many empty fields, thus form a group in which those fields are written only once.
      */
     private static final class Row implements Described.FieldWriter {
-        private static final Verbatim TRUE = new Verbatim("true");
-        private static final Verbatim FALSE = new Verbatim("false");
-
         private final List<String> names = new ArrayList<>();
         private final List<Object> values = new ArrayList<>();
         private final StringBuilder shape = new StringBuilder();
-
-        static boolean isFlag(Verbatim value) {
-            return value.equals(TRUE) || value.equals(FALSE);
-        }
 
         private Row add(String name, Object value, boolean isEmpty) {
             names.add(name);
@@ -161,22 +190,22 @@ final class PackedList {
 
         @Override
         public Row flag(String name, boolean value) {
-            return add(name, value ? TRUE : FALSE, !value);
+            return add(name, value, !value);
         }
 
         @Override
         public Row object(String name, Described value) {
-            return add(name, new Verbatim(JsonText.of(value)), false);
+            return add(name, JsonText.objectOf(value), false);
         }
 
         @Override
         public Row list(String name, Collection<? extends Described> list) {
-            return add(name, new Verbatim(JsonText.valueOf(out -> out.list(name, list))), false);
+            return add(name, JsonText.listOf(list), false);
         }
 
         @Override
         public Row map(String name, Map<String, ? extends Described> map) {
-            return add(name, new Verbatim(JsonText.valueOf(out -> out.map(name, map))), false);
+            return add(name, JsonText.mapOf(map), false);
         }
     }
 }
