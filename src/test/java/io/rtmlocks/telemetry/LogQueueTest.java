@@ -83,6 +83,17 @@ class LogQueueTest {
     }
 
     @Test
+    void awaitWritten_saysWhetherTheReaderHasAllLines() {
+        logLines(3);
+        assertThat(queue.awaitWritten()).isFalse();
+
+        readableLines.release(4);
+
+        await().until(queue::awaitWritten);
+        assertThat(written).hasSize(4);
+    }
+
+    @Test
     void valueChangesWhileItsLineWaits_lineHasTheOldValue() {
         List<String> nodes = new ArrayList<>(List.of("a"));
         LogEvent.NODE_LEFT.log(log, "nodes", nodes);

@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * (protocol/http-transport.md). Also serves the keys that verify tickets, and whether the node is ready. Reads each file once, and keeps it
  * for all gateways of the node. Thread-safe.
  *
- * <p>The static handler of Vert.x Web is not used, because it unpacks files to disk in order to serve them.
+ * <p>The static handler of Vert.x Web is not used. It also serves files from the working directory, sends no {@code ETag}, and unpacks the
+ * jar's files into a temporary folder, which a killed node leaves behind.
  */
 public final class StaticFiles {
 
