@@ -65,7 +65,8 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
             json.writeStringField("logger", event.getLoggerName());
             IThrowableProxy thrown = event.getThrowableProxy();
             if (thrown != null) {
-                json.writeStringField("error", ThrowableProxyUtil.asString(thrown).stripTrailing());
+                json.writeStringField(
+                        "error", ThrowableProxyUtil.asString(thrown).stripTrailing());
             }
             json.writeEndObject();
         } catch (IOException e) {

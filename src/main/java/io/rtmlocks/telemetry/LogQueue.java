@@ -129,6 +129,9 @@ public final class LogQueue implements AutoCloseable {
 
     /** Waits until the queued lines are written, for one second at most, and returns whether they are. */
     public boolean awaitWritten() {
+        if (writer.isShutdown()) {
+            return true;
+        }
         FutureTask<Boolean> marker = new FutureTask<>(() -> true);
         writer.execute(marker);
         try {
