@@ -5,6 +5,7 @@
  * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
  * Each of these calls runs synchronously, and passes all resulting frames to `deliver` before it returns.
  */
+import { TIMER_MS_MAX } from "../base/backoff.js";
 import { utf8Length } from "../base/request-rules.js";
 import { Channel } from "./channel.js";
 import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./requests.js";
@@ -41,8 +42,6 @@ const RELEASE_MARGIN_MS = 1000;
 const BEATS_OF_OWNER = [0, 0.4, 0.8, 1];
 /** Fencing tokens are derived from the clock: a new token is at least the time in milliseconds multiplied by this number. */
 const TOKENS_PER_MS = 1024;
-/** The longest delay of `setTimeout`. With a longer one, the timer fires immediately. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Settings that change what the service does, with their defaults in a node. */
 export const SETTINGS = {
