@@ -63,7 +63,7 @@ export default class RTM {
       renewToken,
       subscribe: withSubscribeAlias(inChannel("subscribe")),
       unsubscribe: inChannel("unsubscribe"),
-      removeChannel: async (channel = "", fields = {}) => session.claims.removeChannel(readChannelRemoval(channel, fields)),
+      removeChannel: async (channel = "", fields = {}) => lockApi.removeChannel(readChannelRemoval(channel, fields)),
       ping: async () => session.start("ping", {}).promise,
       locks: (channel = "", channelOptions = {}) => locksOf({ channel, ...channelOptions }),
       addEventListener: events.add,

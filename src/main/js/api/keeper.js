@@ -47,6 +47,7 @@ export function createKeeper(session, options, listener) {
     },
   });
   connection.refusalListeners.add(onLoginRefused);
+  session.backlog.flush(options);
   session.revive(() => claims.begin(claim));
 
   return {

@@ -16,7 +16,7 @@ import {
   requireFunction,
   waitsForItself,
 } from "../base/errors.js";
-import { deferred, ignore, reasonOf } from "../base/promises.js";
+import { deferred, ignore, onAbort, reasonOf } from "../base/promises.js";
 import { CALL, TASK } from "../locks/claim-policies.js";
 import { isHolding } from "../locks/claim.js";
 import { blockerOf } from "../locks/lock-turns.js";
@@ -64,7 +64,7 @@ class NestedPromise extends Promise {
 
 /** @param {import("../session/session.js").Session} session */
 export function createLockApi(session) {
-  const { claims, requests, writers } = session;
+  const { backlog, claims, requests, writers } = session;
   /**
    * The claim of the `withLock` or Web Locks call whose callback is running right now, which is
    * used to detect nested calls. It is set only until the callback's first `await`, because a
@@ -89,9 +89,21 @@ export function createLockApi(session) {
    * @param {HowToAcquire} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
-  async function acquire(options, { policy, isAwaitedBy, onClaim, onRefusal }) {
+  function acquire(options, how) {
+    const { signal, retry, timeoutMs } = options;
+    if (signal?.aborted) return Promise.reject(reasonOf(signal));
+    if (how.policy.steals) return beginClaim(options, how);
+    const needs = { op: "acquireLock", fields: options, isPatient: retry && !timeoutMs, signal };
+    return backlog.run(needs, (calledAt) => beginClaim(options, how, calledAt));
+  }
+
+  /**
+   * @param {ClaimOptions} options
+   * @param {HowToAcquire} how
+   * @param {number} [calledAt] if the call has waited in the backlog
+   */
+  async function beginClaim(options, { policy, isAwaitedBy, onClaim, onRefusal }, calledAt) {
     const { signal, timeoutMs = Infinity } = options;
-    if (signal?.aborted) throw reasonOf(signal);
     /** @type {import("../base/promises.js").Deferred<Grant>} */
     const { promise, resolve, reject } = deferred();
     /** They run while the claim waits inside this client. @type {Timer[]} */
@@ -121,15 +133,14 @@ export function createLockApi(session) {
 
     const listener = { onQueued, onAsk: stopTimers, onRefusal, onGrant: resolve, onEnd: reject };
     const claim = claims.create(options, policy, listener);
-    const onAbort = () => signal && giveUp(reasonOf(signal));
-    signal?.addEventListener("abort", onAbort);
-    claims.begin(claim);
+    const stopListening = signal && onAbort(signal, () => giveUp(reasonOf(signal)));
+    claims.begin(claim, calledAt);
     onClaim?.(claim);
     try {
       return { claim, grant: await promise };
     } finally {
       stopTimers();
-      signal?.removeEventListener("abort", onAbort);
+      stopListening?.();
     }
   }
 
@@ -220,8 +231,29 @@ export function createLockApi(session) {
   };
 
   /** @param {Ref} given */
+  const releaseLock = (given) => {
+    const locks = readReleases(given);
+    locks.forEach(backlog.flush);
+    return claims.release(locks);
+  };
+
+  /** @param {Ref} given */
+  const commitLock = (given) => {
+    const fields = readCommit(given);
+    backlog.flush(fields);
+    return claims.commit(fields);
+  };
+
+  /** @param {Ref} channel */
+  const removeChannel = (channel) => {
+    backlog.flushChannel(channel);
+    return claims.removeChannel(channel);
+  };
+
+  /** @param {Ref} given */
   const cancelAcquire = async (given) => {
     const lock = readRequest("cancelAcquire", given);
+    backlog.flush(lock);
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", lock).promise;
     return wasQueued ? { ...reply, cancelled: true } : reply;
@@ -234,7 +266,8 @@ export function createLockApi(session) {
    */
   const askForLock = async (given) => {
     const ask = readRequest("askForLock", given);
-    const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;
+    backlog.flush(ask);
+    const isOnlyHere = claims.leaveMessage(ask) && !requests.has(ask, "acquireLock");
     return isOnlyHere ? {} : session.start("askForLock", ask).promise;
   };
 
@@ -245,7 +278,10 @@ export function createLockApi(session) {
    */
   function requestsFor(ops, read = readRequest) {
     /** @param {string} op @returns {(given: Fields) => Promise<Reply>} */
-    const callOf = (op) => async (given) => session.start(op, read(op, given)).promise;
+    const callOf = (op) => async (given) => {
+      const fields = read(op, given);
+      return backlog.run({ op, fields }, async () => session.start(op, fields).promise);
+    };
     return Object.fromEntries(ops.map((op) => [op, callOf(op)]));
   }
 
@@ -254,8 +290,8 @@ export function createLockApi(session) {
     ...requestsFor(["admitWaiter", "moveWaiter", "dropWaiter"]),
     acquireLock,
     cancelAcquire,
-    releaseLock: (/** @type {Ref} */ given) => claims.release(readReleases(given)),
-    commitLock: (/** @type {Ref} */ given) => claims.commit(readCommit(given)),
+    releaseLock,
+    commitLock,
     askForLock,
   };
   const storage = {
@@ -265,7 +301,7 @@ export function createLockApi(session) {
     ),
     ...requestsFor(["getChannelMetadata"]),
   };
-  return { lock, storage, withLock, runTask };
+  return { lock, storage, withLock, removeChannel, runTask };
 }
 
 /** @typedef {ReturnType<typeof createLockApi>} LockApi */

@@ -32,11 +32,13 @@ const MOVE = { own: true, noticeSeconds: 60 };
 const IDLE_MS = 10_000;
 
 /** @param {Claim} claim */
+const isExclusive = (claim) => !isShared(claim);
+
+/** @param {Claim} claim */
 function isBehindOnlySharedClaims(claim) {
   if (isShared(claim) || !isQueued(claim)) return false;
   const { claims } = claim.locks[0];
-  const earlier = claims.slice(0, claims.indexOf(claim));
-  return earlier.length > 0 && earlier.every(isShared);
+  return claims.find() !== claim && claims.find(isExclusive) === claim;
 }
 
 /** @param {Session} own @param {Settings} settings */

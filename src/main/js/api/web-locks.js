@@ -70,7 +70,12 @@ function runUntilLost(grant, callback, mode = EXCLUSIVE) {
  * @param {string} userId
  * @returns {(channel: ChannelRef) => WebLocks}
  */
-export function createWebLocks({ claims, requests, start }, { runTask }, placeholders, userId) {
+export function createWebLocks(
+  { backlog, claims, requests, start },
+  { runTask },
+  placeholders,
+  userId,
+) {
   /**
    * For each lock, the latest steal by removal that is still waiting for its grant.
    * @type {Map<string, AbortController>}
@@ -79,7 +84,8 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
   function stealAndRun(lock, work, hasBegun) {
-    const isInUseHere = claims.machine.claimsOf(lock).some(isActive);
+    backlog.flush(lock);
+    const isInUseHere = claims.machine.hasClaim(lock, isActive);
     if (isInUseHere) return stealByRemoval(lock, work);
     return runTask({ ...lock, takeOver: {} }, work, { policy: STEAL }).catch((error) => {
       if (hasBegun() || codeOf(error) !== FORBIDDEN) throw error;
@@ -203,6 +209,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
 
     async query() {
       const fields = readRequest("getLock", { ...channel, withQueue: true });
+      backlog.flushChannel(fields);
       const arriving = placeholders.arrivals();
       if (arriving) await arriving;
       /** @type {LockListReply} */

@@ -19,6 +19,9 @@ import { warnOnce } from "./warnings.js";
 
 const CLIENT_TIMES = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspendAfterMs: 120_000 };
 
+/** The names of the fields of each request. */
+const FIELDS = Object.fromEntries(Object.entries(CHECKS).map(([op, checks]) => [op, checks.map(({ field }) => field)]));
+
 const OF_WRITE = ["lockName", "fencingToken", "ticket"];
 /**
  * The options without which a call would do more than the app has meant, such as remove every key. They may be omitted, but not be unset,
@@ -61,7 +64,7 @@ function orRefusal(read) {
  * (see `GUARDS`), keeps its invalid value, so that the call is refused instead of running unprotected.
  * @param {string} call @param {Json} given @param {(string | undefined)[]} taken @returns {Options}
  */
-function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {
+function copyOf(call, given, taken = FIELDS[call]) {
   const options = withoutUnset(given);
   reviewOptions(call, given, taken);
   const unset = NEVER_UNSET[call]?.find((name) => Object.keys(given ?? {}).includes(name) && !(name in options));
@@ -81,7 +84,9 @@ function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {
 const withoutDefaults = (full, given) => {
   if (full === given || typeof full !== "object") return full;
   if (Array.isArray(full)) return full.map((item, i) => withoutDefaults(item, given[i]));
-  return Object.fromEntries(Object.entries(withoutUnset(given)).map(([name, value]) => [name, withoutDefaults(full[name], value)]));
+  const kept = withoutUnset(given);
+  for (const name of Object.keys(kept)) kept[name] = withoutDefaults(full[name], kept[name]);
+  return kept;
 };
 
 /** Checks the fields of a request, and returns them in normalized form. @param {string} op @param {Options} fields @returns {Json} */

@@ -198,13 +198,19 @@ const required = (field, type) => checkOf(field, (frame, list) => {
  * The condition that the frame has this field, with a value other than its default.
  * @type {(path: string, standard?: unknown) => Condition}
  */
-const set = (path, standard) => (frame) => {
-  const value = path.split(".").reduce((object, field) => object?.[field], frame);
-  return value !== undefined && value !== standard;
+const set = (path, standard) => {
+  const [field, member] = path.split(".");
+  return (frame) => {
+    const value = member ? frame[field]?.[member] : frame[field];
+    return value !== undefined && value !== standard;
+  };
 };
 
 /** @type {typeof set} */
-const unset = (path, standard) => (frame) => !set(path, standard)(frame);
+const unset = (path, standard) => {
+  const isSet = set(path, standard);
+  return (frame) => !isSet(frame);
+};
 
 /** @type {(conditions: Condition[], check: Check) => Check} */
 const when = (conditions, check) => checkOf(check.field, (frame) => {

@@ -12,7 +12,7 @@ const replaceBigint = (_key, value) => {
 
 /** Copies a value through JSON. Returns `undefined` for null and for values that JSON cannot represent. @type {(value: unknown) => Json} */
 export const asJson = (value) => {
-  if (typeof value === "string") return value;
+  if (typeof value === "string" || typeof value === "boolean" || value === undefined) return value;
   return tryTo(() => JSON.parse(JSON.stringify(value, replaceBigint) ?? "null")) ?? undefined;
 };
 
@@ -52,5 +52,13 @@ export function identityOf(given) {
 }
 
 /** The properties that are neither `undefined` nor null. @param {Json} options @returns {Record<string, Json>} */
-export const withoutUnset = (options) =>
-  Object.fromEntries(Object.entries(options ?? {}).filter(([, value]) => value !== undefined && value !== null));
+export function withoutUnset(options) {
+  /** @type {Record<string, Json>} */
+  const copy = {};
+  // Every call passes through here several times, and this loop is many times as fast as `Object.fromEntries`.
+  for (const name of Object.keys(options ?? {})) {
+    const value = options[name];
+    if (value !== undefined && value !== null && name !== "__proto__") copy[name] = value;
+  }
+  return copy;
+}

@@ -41,10 +41,13 @@ export function createAcquireRequests(
   function startAcquire(claim, timeoutMs) {
     const { onWaiting, onWanted } = claim.request.options;
     const fields = acquireFieldsOf(claim, timeoutMs < Infinity ? timeoutMs : undefined);
+    // Only one acquire for an owned lock may skip the window, or a batch of them would flood the node.
+    const [lock] = claim.request.refs;
+    const isOnlyRenewal = !!machine.tokenOf(lock) && !requests.has(lock, "acquireLock");
     return start("acquireLock", fields, {
       ...inherited.claim(fields),
       waitMs: fields.retry ? timeoutMs : 0,
-      isRenewal: claim.lastToken !== undefined || !!machine.tokenOf(claim.request.refs[0]),
+      isRenewal: claim.lastToken !== undefined || isOnlyRenewal,
       onWaiting,
       onWanted,
       /** @param {AcquireReply} reply @param {Request} request */

@@ -11,8 +11,8 @@
  * @format
  */
 import { termsOf, timeLimitsOf } from "./claim-options.js";
-import { isActive, isAsking, isHolding } from "./claim.js";
-import { isQuiet, specialClaimsOf } from "./lock-table.js";
+import { isActive, isAsking, isHolding, isStanding } from "./claim.js";
+import { isQuiet } from "./lock-table.js";
 import { mayChangeLater } from "./refusals.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
 /** @import { RtmError, TakeOver } from "../rtm-locks.js" */
@@ -32,7 +32,7 @@ import { mayChangeLater } from "./refusals.js";
 
 /** @param {Claim} claim @returns {claim is AskingClaim | HoldingClaim} */
 function needsChange(claim) {
-  if (!claim.policy.isStanding || claim.pendingChange) return false;
+  if (claim.pendingChange) return false;
   if (isHolding(claim)) return termsOf(claim.request.options) !== termsOf(claim.state.sent.options);
   if (!isAsking(claim)) return false;
   return claim.state.wait !== "CANCELLING" && claim.takeOver !== claim.state.sent.takeOver;
@@ -40,7 +40,9 @@ function needsChange(claim) {
 
 /** The claim of this lock whose change can be sent now, if any. @param {Lock} lock */
 export function nextToChange(lock) {
-  const claim = specialClaimsOf(lock).find(needsChange);
+  const claim = /** @type {AskingClaim | HoldingClaim | undefined} */ (
+    lock.claims.find(isStanding, needsChange)
+  );
   if (!claim) return undefined;
   const isLockFree = isHolding(claim) ? isQuiet(lock) : !lock.inFlight.size;
   return isLockFree ? claim : undefined;

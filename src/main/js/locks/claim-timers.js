@@ -12,7 +12,7 @@ import { now, since, startTimer } from "../base/clock.js";
 
 /**
  * @typedef {object} Times
- * @property {number} [begunAt] when the claim joined the client's queues
+ * @property {number} [begunAt] when the app made the call
  * @property {Timer} [pause]
  * @property {Timer} [opening] for a claim for several locks; see list-overtaking.js
  * @property {number} closedMs the delay of the next `opening`
@@ -37,9 +37,9 @@ export function createClaimTimers(machine, { input }) {
   }
 
   return {
-    /** Starts counting the claim's `timeoutMs`. @param {Claim} claim */
-    begin(claim) {
-      timesOf(claim).begunAt = now();
+    /** Starts counting the claim's `timeoutMs`. @param {Claim} claim @param {number} at */
+    begin(claim, at) {
+      timesOf(claim).begunAt = at;
     },
 
     /**

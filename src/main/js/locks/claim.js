@@ -73,6 +73,7 @@ import { coalescingKeyOf } from "./claim-options.js";
  * @property {ClaimState} state
  * @property {Lock[]} locks the locks in whose queues it has a place
  * @property {number} arrival a sequence number, assigned when it joins the end of those queues
+ * @property {number} rank its place in those queues; the same as `arrival`, unless it has moved ahead
  * @property {Overtaking} overtaking
  * @property {PendingChange} [pendingChange]
  * @property {number} [lastToken] the fencing token with which it was last granted; `Infinity` for
@@ -111,9 +112,16 @@ export function createClaim(options, policy) {
     state: { phase: policy.isStanding ? "PAUSED" : "QUEUED" },
     locks: [],
     arrival: 0,
+    rank: 0,
     overtaking: {},
   };
 }
+
+/** Sorts claims in the order of their turns. @param {Claim} a @param {Claim} b */
+export const byTurn = (a, b) => a.rank - b.rank || a.arrival - b.arrival;
+
+/** @param {Claim} claim */
+export const isStanding = (claim) => !!claim.policy.isStanding;
 
 /** @param {Claim} claim @returns {claim is QueuedClaim} */
 export const isQueued = (claim) => claim.state.phase === "QUEUED";

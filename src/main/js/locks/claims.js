@@ -5,6 +5,7 @@
  * send a request or start a timer are handed to the file that owns those.
  * @format
  */
+import { now } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
 import { channelRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
@@ -12,14 +13,14 @@ import { createAcquireReplies, grantsIn } from "./acquire-replies.js";
 import { createAcquireRequests } from "./acquire-requests.js";
 import { createChangeRequests } from "./change-requests.js";
 import { createClaimTimers } from "./claim-timers.js";
-import { createClaim, isDone, isHolding, isPaused, isQueued } from "./claim.js";
+import { createClaim, isAsking, isDone, isHolding, isPaused, isQueued } from "./claim.js";
 import { createLockMachine } from "./lock-machine.js";
 import { createReleaseRequests } from "./release-requests.js";
 import { createStepLoop } from "./step-loop.js";
 /** @import { ClaimListener, ClaimOptions, Ref } from "../base/internal.js" */
 /** @import { JointGrant } from "./acquire-replies.js" */
 /** @import { ClaimPolicy } from "./claim-policies.js" */
-/** @import { AskingClaim, Claim } from "./claim.js" */
+/** @import { AskingClaim, Claim, HoldingClaim } from "./claim.js" */
 /** @import { Step } from "./lock-machine.js" */
 
 /**
@@ -146,17 +147,19 @@ export function createClaims(parts) {
      * Starts a claim. The claim of `keepLock` or a handle sends its request a microtask later, so
      * that it includes any changes that the app makes until then.
      * @param {Claim} claim
+     * @param {number} [calledAt] when the app made the call, if it has waited in the backlog
      */
-    begin(claim) {
+    begin(claim, calledAt) {
       if (isDone(claim)) return;
       if (claim.policy.isStanding) {
         standing.add(claim);
         queueMicrotask(() => input(machine.resume)(claim));
       }
+      if (calledAt !== undefined) timers.begin(claim, calledAt);
       machine.add(claim);
       loop.run();
       if (isQueued(claim)) listenerOf(claim).onQueued?.();
-      timers.begin(claim);
+      timers.begin(claim, calledAt ?? now());
     },
 
     /** @param {Claim} claim @param {boolean} [staysReserved] */
@@ -208,7 +211,7 @@ export function createClaims(parts) {
 
     /** @param {Ref & { requestId: number }} event */
     onDeadlock(event) {
-      const claims = machine.claimsOf(event);
+      const claims = machine.claimsOf(event, isAsking);
       const deadlocked = claims.filter((claim) => acquires.idOf(claim) === event.requestId);
       deadlocked.forEach(input(machine.onDeadlock));
     },
@@ -217,7 +220,7 @@ export function createClaims(parts) {
     onGrantEnd(lock, error, endsAt, abortSignal) {
       const { cause } = error.detail;
       if (cause !== "RELEASED") parts.ownTokens.lose(lock);
-      for (const claim of machine.activeClaimsOf(lock).filter(isHolding)) {
+      for (const claim of /** @type {HoldingClaim[]} */ (machine.claimsOf(lock, isHolding))) {
         if (claim.policy.isStanding) listenerOf(claim).onLoss?.(error);
         if (claim.state.isFinal) timers.expireAt(claim, endsAt);
       }

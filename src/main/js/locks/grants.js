@@ -33,7 +33,7 @@
 import { VALID_PART, latestJump, now, startTimer } from "../base/clock.js";
 import { LockLostError, endingOf, forbidsRetry } from "../base/errors.js";
 import { forEachListener } from "../base/events.js";
-import { channelKeyIn, channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
+import { channelKeyIn, channelKeyOf, keyOf, lockOfKey, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import { Acquired, AskedTicket, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
@@ -88,7 +88,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @param {() => boolean} options.isLoginPartial a shard was down at the latest login, so heartbeats say nothing about its locks
  * @param {(lock: GrantRef, earliest?: number) => Promise<unknown>} options.askShard
  * @param {(lock: GrantRef) => boolean} options.isLeaving
- * @param {(lock: Ref) => import("../transport/requests.js").Request[]} options.acquiresOf its acquire requests that have no reply yet
+ * @param {(lock: Ref) => import("../transport/requests.js").Request[]} options.acquiresOf its acquires that are sent and unanswered
  * @param {OnEnd} options.onEnd
  */
 export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShard, isLeaving, acquiresOf, onEnd }) {
@@ -290,15 +290,16 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     hasEnded: ({ signal }) => signal.aborted && !!signal.reason,
 
     /**
-     * Forgets everything about the locks that are neither held nor in `keys`, and about their channels.
-     * @param {string[]} keys of the locks that the session may have or get
+     * Forgets everything about the locks and channels that are neither held nor in use.
+     * @param {(lock: Ref) => boolean} isInUse whether the session may have or get the lock
+     * @param {(channel: Api.ChannelRef) => boolean} isChannelInUse
      */
-    retain(keys) {
-      const locks = new Set([...keys, ...held.keys()]);
-      const channels = new Set([...locks].map(channelKeyIn));
-      for (const byLock of [losses, wanted]) for (const key of byLock.keys()) if (!locks.has(key)) byLock.delete(key);
-      for (const key of unsubscribed.keys()) if (!channels.has(key)) unsubscribed.delete(key);
-      ends.retain((lock) => locks.has(keyOf(lock)));
+    retain(isInUse, isChannelInUse) {
+      const isNeeded = (/** @type {Ref} */ lock) => !!get(lock) || isInUse(lock);
+      for (const byLock of [losses, wanted]) for (const [key, event] of byLock) if (!isNeeded(event)) byLock.delete(key);
+      const heldChannels = new Set([...held.keys()].map(channelKeyIn));
+      for (const key of unsubscribed.keys()) if (!heldChannels.has(key) && !isChannelInUse(lockOfKey(key))) unsubscribed.delete(key);
+      ends.retain(isNeeded);
     },
 
     /**

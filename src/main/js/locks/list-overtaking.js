@@ -18,7 +18,8 @@
  * `TurnOrder.java` has the same rule.
  * @format
  */
-import { isAsking, isQueued, takesTurns } from "./claim.js";
+import { isActive, isAsking, isQueued, takesTurns } from "./claim.js";
+import { move } from "./lock-table.js";
 /** @import { AskingClaim, Claim } from "./claim.js" */
 /** @import { Step } from "./lock-machine.js" */
 /** @import { Lock } from "./lock-table.js" */
@@ -37,22 +38,24 @@ export const isList = (claim) => claim.locks.length > 1;
 /** @param {Claim} claim */
 export const isQueuedList = (claim) => isList(claim) && isQueued(claim);
 
-/** The claims that have one of the list's locks, or are asking for it. @param {Claim} list */
-const claimsInTheWayOf = (list) => list.locks.flatMap(({ active }) => [...active]);
+/**
+ * Whether a claim that passes the test has one of the list's locks, or is asking for it.
+ * @param {Claim} list
+ * @param {(other: Claim) => boolean} [test]
+ */
+const isInTheWayOf = (list, test) => list.locks.some(({ claims }) => claims.find(isActive, test));
 
 /** Whether this is a queued list that later claims may overtake right now. @param {Claim} claim */
 export function isOpenList(claim) {
   if (!isQueuedList(claim)) return false;
   const { awaited = [] } = claim.overtaking;
-  return claimsInTheWayOf(claim).some(
-    (other) => other.arrival < claim.arrival || awaited.includes(other),
-  );
+  return isInTheWayOf(claim, (other) => other.arrival < claim.arrival || awaited.includes(other));
 }
 
 /** Opens a list until the claims that are in its way now have finished. @param {Claim} list */
 export function reopen(list) {
   list.overtaking.opensLater = false;
-  list.overtaking.awaited = claimsInTheWayOf(list);
+  list.overtaking.awaited = list.locks.flatMap(({ claims }) => claims.list(isActive));
 }
 
 /**
@@ -62,8 +65,7 @@ export function reopen(list) {
  */
 export function scheduleReopening(first) {
   if (!first || !isQueuedList(first)) return undefined;
-  const isBlocked = claimsInTheWayOf(first).length > 0;
-  if (!isBlocked || first.overtaking.opensLater) return undefined;
+  if (!isInTheWayOf(first) || first.overtaking.opensLater) return undefined;
   first.overtaking.opensLater = true;
   return { type: "OPEN_LATER", claim: first };
 }
@@ -82,10 +84,10 @@ function isDeadlockedList(claim) {
  * @param {Lock} lock
  * @returns {Step | undefined}
  */
-export function cancelDeadlockVictim({ active, claims }) {
-  const victim = [...active].find(isDeadlockedList);
+export function cancelDeadlockVictim({ claims }) {
+  const victim = /** @type {AskingClaim | undefined} */ (claims.find(isDeadlockedList));
   if (!victim) return undefined;
-  const wouldHelp = claims.some((claim) => isQueued(claim) && !claim.overtaking.wasVictim);
+  const wouldHelp = claims.find(isQueued, (claim) => !claim.overtaking.wasVictim);
   if (!wouldHelp) return undefined;
   victim.state.wait = "CANCELLING";
   victim.overtaking.wasVictim = true;
@@ -98,9 +100,7 @@ export function cancelDeadlockVictim({ active, claims }) {
  * @param {Claim} claim
  */
 export function moveAheadOfLists(claim) {
-  for (const lock of claim.locks) {
-    const place = lock.claims.findIndex((other) => other === claim || isQueuedList(other));
-    lock.claims = lock.claims.filter((other) => other !== claim);
-    lock.claims.splice(place, 0, claim);
-  }
+  const ranks = claim.locks.map(({ claims }) => claims.find(isQueuedList)?.rank ?? Infinity);
+  const firstListRank = Math.min(...ranks);
+  if (firstListRank < claim.rank) move(claim, firstListRank - 0.5);
 }

@@ -55,6 +55,7 @@ import {
   isPaused,
   isQueued,
   isShared,
+  isStanding,
   keepsReservation,
   waits,
 } from "./claim.js";
@@ -71,16 +72,16 @@ import {
   createLockTable,
   isHeld,
   isUnwanted,
+  move,
+  reindex,
   resetGrantUse,
   setGrant,
-  specialClaimsOf,
 } from "./lock-table.js";
 import {
   admitBorrowers,
   blockerOf,
   duplicatesOf,
   firstInLine,
-  isSpecial,
   mayBorrow,
   nextInTurn,
   readyCoalescedOf,
@@ -115,6 +116,12 @@ function wouldStarveOthers(claim, grant) {
   return isNewSharer && isOldGrant && grant.wanted;
 }
 
+/** @param {Claim} claim */
+const isYielding = (claim) => claim.isYielding;
+
+/** Whether the claim has, borrows or is asking for a grant. @param {Claim} claim */
+const usesGrant = (claim) => isActive(claim) || claim.isBorrowing;
+
 /**
  * @param {(channel: ChannelRef) => Claim[] | undefined} [claimsBeforeRemoval] if this client is
  *   removing the channel, the claims that began before that call
@@ -124,6 +131,8 @@ export function createLockMachine(claimsBeforeRemoval) {
   const { claimsOf } = table.queries;
   /** The steps that transitions have queued. They go before all others. @type {Step[]} */
   const dueSteps = [];
+  /** How many of them have been taken. `shift` would move all the others each time. */
+  let takenSteps = 0;
   let arrivals = 0;
 
   // Transitions of a claim
@@ -133,13 +142,11 @@ export function createLockMachine(claimsBeforeRemoval) {
     claim.state = state;
     for (const lock of claim.locks) {
       table.markChanged([lock]);
-      if (isActive(claim)) lock.active.add(claim);
-      else lock.active.delete(claim);
+      lock.claims.update(claim);
       // This claim may have opened a list to overtaking, so that a claim for another lock of that
       // list can start.
       if (isAsking(claim)) {
-        for (const list of specialClaimsOf(lock).filter(isQueuedList))
-          table.markChanged(list.locks);
+        for (const list of lock.claims.list(isQueuedList)) table.markChanged(list.locks);
       }
     }
   }
@@ -149,10 +156,8 @@ export function createLockMachine(claimsBeforeRemoval) {
 
   /** @param {Claim} claim */
   function queueLast(claim) {
-    for (const lock of claim.locks) {
-      lock.claims = [...lock.claims.filter((other) => other !== claim), claim];
-    }
     claim.arrival = ++arrivals;
+    move(claim, claim.arrival);
     queue(claim);
     dueSteps.push({ type: "REQUEUED", claim });
   }
@@ -177,17 +182,17 @@ export function createLockMachine(claimsBeforeRemoval) {
     enter(claim, { phase: "ASKING", sent, originalTakeOver: takeOver, coalesced });
     // The other clients have had their turn, so all claims that yielded may share the lock again.
     if (claim.isYielding) {
-      for (const other of lock.claims) other.isYielding = false;
+      for (const other of lock.claims.list(isYielding)) {
+        other.isYielding = false;
+        reindex(other);
+      }
     }
     return { type: "ACQUIRE", claim };
   }
 
   /** @param {Claim} claim @param {Lock} lock */
   function leave(claim, lock) {
-    const place = lock.claims.indexOf(claim);
-    if (place >= 0) lock.claims.splice(place, 1);
-    lock.active.delete(claim);
-    lock.special.delete(claim);
+    lock.claims.delete(claim);
     claim.locks = claim.locks.filter((other) => other !== lock);
     if (!claim.locks.length) claim.state = { phase: "DONE", staysReserved: true };
     table.markChanged([lock]);
@@ -240,7 +245,7 @@ export function createLockMachine(claimsBeforeRemoval) {
    */
   function noteSettings(ref, { maxHolders, moderated }) {
     if (maxHolders === undefined && !moderated) return;
-    for (const claim of table.open(ref).claims) {
+    for (const claim of table.open(ref).claims.list()) {
       if (typeof maxHolders === "number") claim.removedLimit = maxHolders;
       if (moderated) claim.isModerated = true;
     }
@@ -280,7 +285,7 @@ export function createLockMachine(claimsBeforeRemoval) {
   function spreadDismissal(lock, error) {
     const cause = causeOf(error);
     if (cause !== "DROPPED" && cause !== "REVOKED") return;
-    for (const claim of lock.claims.filter((each) => isQueued(each) || isPaused(each))) {
+    for (const claim of lock.claims.list().filter((each) => isQueued(each) || isPaused(each))) {
       const keepsGrant = cause === "DROPPED" && claim.isBorrowing;
       if (!keepsGrant) stop(claim, error);
     }
@@ -373,7 +378,12 @@ export function createLockMachine(claimsBeforeRemoval) {
      * Returns the next step, and assumes that the caller performs it. After each input, call this
      * until it returns nothing.
      */
-    next: () => dueSteps.shift() ?? table.next(stepOf),
+    next() {
+      if (takenSteps < dueSteps.length) return dueSteps[takenSteps++];
+      dueSteps.length = 0;
+      takenSteps = 0;
+      return table.next(stepOf);
+    },
 
     // Inputs from the app
 
@@ -381,10 +391,9 @@ export function createLockMachine(claimsBeforeRemoval) {
     add(claim) {
       claim.locks = claim.request.refs.map(table.open);
       claim.arrival = ++arrivals;
+      claim.rank = claim.policy.steals ? -claim.arrival : claim.arrival;
       for (const lock of claim.locks) {
-        if (claim.policy.steals) lock.claims.unshift(claim);
-        else lock.claims.push(claim);
-        if (isSpecial(claim)) lock.special.add(claim);
+        lock.claims.add(claim);
         if (mayBorrow(claim)) admitBorrowers(lock);
       }
       if (waits(claim)) return;
@@ -429,7 +438,7 @@ export function createLockMachine(claimsBeforeRemoval) {
      * @returns whether there are such claims
      */
     leaveMessage(ask) {
-      const queued = claimsOf(ask).filter(isQueued);
+      const queued = claimsOf(ask, isQueued);
       for (const claim of queued) {
         claim.request.options = { ...claim.request.options, message: ask.message };
       }
@@ -443,7 +452,7 @@ export function createLockMachine(claimsBeforeRemoval) {
      * @returns whether there were any
      */
     cancel(ref, error) {
-      const queued = claimsOf(ref).filter(isQueued);
+      const queued = claimsOf(ref, isQueued);
       for (const claim of queued) end(claim, error);
       return queued.length > 0;
     },
@@ -545,7 +554,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       const lock = table.open(event);
       const isLatest = lock.token === event.fencingToken;
       const error = new LockLostError(endingOf(event));
-      for (const claim of [...lock.claims]) {
+      for (const claim of lock.claims.list()) {
         const hadGrant = (isActive(claim) && isLatest) || claim.lastToken === event.fencingToken;
         if (!hadGrant || isDone(claim)) continue;
         if (isHolding(claim)) claim.mustStop = true;
@@ -558,6 +567,7 @@ export function createLockMachine(claimsBeforeRemoval) {
     /** The service has found the claim's waiting acquire in a deadlock. @param {Claim} claim */
     onDeadlock(claim) {
       if (isAsking(claim)) claim.state.wait ??= "DEADLOCKED";
+      reindex(claim);
       table.markChanged(claim.locks);
     },
 
@@ -599,10 +609,10 @@ export function createLockMachine(claimsBeforeRemoval) {
      */
     onGrantEnd(ref, cause, only) {
       const lock = table.open(ref);
-      const concerned = new Set([...specialClaimsOf(lock), ...lock.active]);
-      for (const claim of [...concerned].filter((each) => !only || each === only)) {
+      for (const claim of lock.claims.list(usesGrant).filter((each) => !only || each === only)) {
         if (isHolding(claim)) lose(claim, lock, cause, !!only);
         else claim.isBorrowing = false;
+        reindex(claim);
       }
     },
 
@@ -617,8 +627,8 @@ export function createLockMachine(claimsBeforeRemoval) {
       if (cause !== "DEADLINE") return;
       // A standing claim must not ask again after a deadline. It normally knows that from its grant
       // (`isFinal`), but not if the deadline was set while it already held the lock.
-      for (const claim of specialClaimsOf(lock)) {
-        if (claim.policy.isStanding && claim.lastToken === fencingToken) expire(claim);
+      for (const claim of lock.claims.list(isStanding)) {
+        if (claim.lastToken === fencingToken) expire(claim);
       }
     },
 
@@ -665,7 +675,7 @@ export function createLockMachine(claimsBeforeRemoval) {
     onNewSession() {
       for (const lock of table.all()) {
         clearGrant(table.open(lock.ref));
-        for (const claim of lock.claims.filter(isAsking)) {
+        for (const claim of /** @type {AskingClaim[]} */ (lock.claims.list(isAsking))) {
           claim.state.sent.takeOver = claim.state.originalTakeOver;
         }
       }
@@ -677,9 +687,7 @@ export function createLockMachine(claimsBeforeRemoval) {
      */
     onClientEnd() {
       for (const lock of table.all()) {
-        for (const claim of specialClaimsOf(lock)) {
-          if (claim.policy.isStanding) end(claim);
-        }
+        for (const claim of lock.claims.list(isStanding)) end(claim);
         clearGrant(table.open(lock.ref));
       }
     },

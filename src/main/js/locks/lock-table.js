@@ -4,9 +4,11 @@
  * table also remembers which locks have changed, and so may need a step.
  * @format
  */
-import { channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
-import { countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
+import { channelKeyOf, lockRefOf } from "../base/lock-ref.js";
+import { Queue } from "../base/queue.js";
+import { byTurn, countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
 /** @import { Ref, StatedGrant } from "../base/internal.js" */
+/** @import { Kind } from "../base/queue.js" */
 /** @import { ChannelRef, Grant, LockRef, RtmError } from "../rtm-locks.js" */
 /** @import { Claim } from "./claim.js" */
 
@@ -14,10 +16,7 @@ import { countsAsHolder, isAsking, isHolding, takesTurns } from "./claim.js";
  * This client's state of one lock.
  * @typedef {object} Lock
  * @property {LockRef} ref
- * @property {Claim[]} claims in the order of their turns
- * @property {Set<Claim>} active the claims that are asking or holding, in the order of their start
- * @property {Set<Claim>} special the claims that may do more than wait for their turn. With this
- *   and `active`, a step does not have to look at a long queue of `withLock` calls
+ * @property {Queue<Claim>} claims in the order of their turns
  * @property {Set<unknown>} inFlight the releases, cancellations and changes without an outcome yet
  * @property {number} [token] the fencing token of the grant that the service has, or may have, for
  *   this session; `Infinity` if it is unknown
@@ -54,39 +53,38 @@ export function resetGrantUse(lock) {
   lock.staysReserved = false;
 }
 
-/** @param {Set<Claim>} claims @param {(claim: Claim) => unknown} isMeant */
-export function findIn(claims, isMeant) {
-  for (const claim of claims) if (isMeant(claim)) return claim;
-  return undefined;
+/** Call this after a change of a claim's phase or flags. @param {Claim} claim */
+export function reindex(claim) {
+  for (const { claims } of claim.locks) claims.update(claim);
 }
 
-/** The lock's special claims, in the order of their turns. @param {Lock} lock */
-export const specialClaimsOf = ({ claims, special }) =>
-  special.size > 1 ? claims.filter((claim) => special.has(claim)) : [...special];
+/** Gives a claim another place in its queues. @param {Claim} claim @param {number} rank */
+export function move(claim, rank) {
+  for (const { claims } of claim.locks) claims.delete(claim);
+  claim.rank = rank;
+  for (const { claims } of claim.locks) claims.add(claim);
+}
 
 /** @param {Lock} lock */
-export const isHeld = (lock) => !!findIn(lock.active, isHolding);
+export const isHeld = (lock) => !!lock.claims.find(isHolding);
 
 /** Whether no request for the lock is unanswered, not even an acquire. @param {Lock} lock */
-export const isQuiet = (lock) => !lock.inFlight.size && !findIn(lock.active, isAsking);
+export const isQuiet = (lock) => !lock.inFlight.size && !lock.claims.find(isAsking);
+
+/** @param {Claim} claim */
+const isAskingInTurn = (claim) => isAsking(claim) && takesTurns(claim);
 
 /**
+ * Whether the session has a grant that the SDK has to release.
+ *
  * A claim with an unanswered acquire wants the grant, because the reply may be this very grant.
  * However, a pending `acquireLock` does not count once the grant's holder has finished. Otherwise,
  * calling `acquireLock` inside `withLock` would keep `withLock` from releasing the lock.
- * @param {Claim} claim
  * @param {Lock} lock
  */
-function wantsGrant(claim, lock) {
-  if (countsAsHolder(claim)) return true;
-  return isAsking(claim) && (takesTurns(claim) || !lock.isUsed);
-}
-
-/** Whether the session has a grant that the SDK has to release. @param {Lock} lock */
-export function isUnwanted(lock) {
-  if (!lock.token || lock.isLeftToApp) return false;
-  const isWanting = (/** @type {Claim} */ claim) => wantsGrant(claim, lock);
-  return !findIn(lock.active, isWanting) && !findIn(lock.special, isWanting);
+export function isUnwanted({ token, isLeftToApp, isUsed, claims }) {
+  if (!token || isLeftToApp) return false;
+  return !claims.find(countsAsHolder) && !claims.find(isUsed ? isAskingInTurn : isAsking);
 }
 
 export function createLockTable() {
@@ -105,7 +103,7 @@ export function createLockTable() {
 
   /** @param {Lock} lock */
   function forgetIfIdle(lock) {
-    const isNeeded = lock.claims.length > 0 || lock.token || lock.inFlight.size;
+    const isNeeded = lock.claims.size > 0 || lock.token || lock.inFlight.size;
     if (isNeeded) return;
     const locks = locksOf(lock.ref);
     locks?.delete(lock.ref.lockName);
@@ -123,15 +121,9 @@ export function createLockTable() {
     open({ channel, channelType, lockName }) {
       const ref = { channel, channelType, lockName };
       const locks = locksOf(ref) ?? new Map();
-      const lock = find(ref) ?? {
-        ref,
-        claims: [],
-        active: new Set(),
-        special: new Set(),
-        inFlight: new Set(),
-      };
+      const lock = locks.get(lockName) ?? { ref, claims: new Queue(byTurn), inFlight: new Set() };
+      if (!locks.size) channels.set(channelKeyOf(ref), locks);
       locks.set(lockName, lock);
-      channels.set(channelKeyOf(ref), locks);
       changed.add(lock);
       return lock;
     },
@@ -159,8 +151,10 @@ export function createLockTable() {
 
     /** What other modules may ask. None of these changes anything. */
     queries: {
-      keys: () => all().map(({ ref }) => keyOf(ref)),
       isEmpty: () => !channels.size,
+
+      /** @param {Ref} ref */
+      has: (ref) => !!find(ref),
 
       /** How many locks of a channel this client holds or wants. @param {ChannelRef} channel */
       countIn: (channel) => locksOf(channel)?.size ?? 0,
@@ -174,16 +168,16 @@ export function createLockTable() {
       /** @param {Ref} ref */
       inFlightOf: (ref) => [...(find(ref)?.inFlight ?? [])],
 
-      /** @param {Ref} ref */
-      claimsOf: (ref) => find(ref)?.claims ?? [],
+      /** @param {Ref} ref @param {Kind<Claim>} [kind] */
+      claimsOf: (ref, kind) => find(ref)?.claims.list(kind) ?? [],
 
-      /** The claims that are asking or holding. @param {Ref} ref */
-      activeClaimsOf: (ref) => [...(find(ref)?.active ?? [])],
+      /** @param {Ref} ref @param {Kind<Claim>} [kind] */
+      hasClaim: (ref, kind) => !!find(ref)?.claims.find(kind),
 
       /** @param {ChannelRef} channel */
       claimsIn(channel) {
         const locks = [...(locksOf(channel)?.values() ?? [])];
-        return [...new Set(locks.flatMap(({ claims }) => claims))];
+        return [...new Set(locks.flatMap(({ claims }) => claims.list()))];
       },
 
       /** @param {Ref} ref */

@@ -24,22 +24,62 @@
  * it safe for these acquires to race with a release.
  * @format
  */
-import { isActive, isAsking, isHolding, isQueued, isShared, takesTurns, waits } from "./claim.js";
-import { isList, isOpenList } from "./list-overtaking.js";
-import { findIn, isHeld, isQuiet, specialClaimsOf } from "./lock-table.js";
+import { isAny } from "../base/queue.js";
+import {
+  byTurn,
+  isActive,
+  isAsking,
+  isHolding,
+  isQueued,
+  isShared,
+  isStanding,
+  takesTurns,
+  waits,
+} from "./claim.js";
+import { isOpenList } from "./list-overtaking.js";
+import { isHeld, isQuiet, reindex } from "./lock-table.js";
 /** @import { AskingClaim, Claim, QueuedClaim } from "./claim.js" */
 /** @import { Lock } from "./lock-table.js" */
 
-/**
- * Whether a new claim may do more than wait for its turn, hold one lock and leave. A claim also
- * becomes special when it borrows a grant.
- * @param {Claim} claim
- */
-export const isSpecial = (claim) =>
-  !takesTurns(claim) || !waits(claim) || !!claim.policy.isStanding || isList(claim);
+/** How many claims one acquire serves. Their functions all start at once, which blocks the client. */
+const COALESCED_MAX = 256;
 
-/** @param {Claim} claim */
+/** A grant covers one lock, so a claim with `lockNames` cannot borrow it. @param {Claim} claim */
+export const mayBorrow = (claim) => claim.policy.borrowsGrant && !claim.request.options.lockNames;
+
+// The kinds of claims for which a lock's queue is searched (base/queue.js)
+
+/** @typedef {import("../base/queue.js").Kind<Claim>} Kind */
+
+/** @type {Kind} */
 const isWillingToShare = (claim) => isShared(claim) && !claim.isYielding;
+/** @type {Kind} */
+const wantsLockAlone = (claim) => !isWillingToShare(claim);
+/** @type {Kind} */
+const isActiveAlone = (claim) => isActive(claim) && wantsLockAlone(claim);
+/** @type {Kind} */
+const isBorrowing = (claim) => claim.isBorrowing;
+/** @type {Kind} */
+const isQueuedBorrower = (claim) => isQueued(claim) && claim.isBorrowing;
+/** @type {Kind} */
+const needsOwnGrant = (claim) => isQueued(claim) && !claim.isBorrowing;
+/** @type {Kind} */
+const couldBorrow = (claim) => needsOwnGrant(claim) && mayBorrow(claim);
+/** @type {Kind} */
+const couldBorrowShared = (claim) => couldBorrow(claim) && isShared(claim);
+/** @type {Kind} */
+const mayWaitAtService = (claim) => isAsking(claim) && waits(claim);
+/** @type {Kind} */
+const startsAtOnce = (claim) => isQueued(claim) && !takesTurns(claim);
+/** @type {Kind} */
+const startsBesideSharedWaiter = (claim) =>
+  startsAtOnce(claim) && !(isShared(claim) && waits(claim));
+/** @type {Kind} */
+const triesToShare = (claim) => isQueued(claim) && isShared(claim) && !waits(claim);
+/** @type {Kind} */
+const mayCoalesce = (claim) => isQueued(claim) && claim.request.coalescingKey;
+/** @type {Kind} */
+const isLender = (claim) => isStanding(claim) && isHolding(claim);
 
 /**
  * Whether `claim` has to wait for `other`.
@@ -59,57 +99,68 @@ function blocks(other, claim, isEarlier) {
 }
 
 /**
+ * The kinds that include all claims which can block this one: from an earlier place in the queue,
+ * and from a later one.
+ * @param {Claim} claim
+ */
+function rivalsOf(claim) {
+  const shares = isWillingToShare(claim);
+  if (claim.isBorrowing) {
+    return shares
+      ? { earlier: [wantsLockAlone], later: [isActiveAlone] }
+      : { earlier: [isBorrowing], later: [isHolding] };
+  }
+  return shares
+    ? { earlier: [wantsLockAlone, isBorrowing], later: [isActiveAlone, isBorrowing] }
+    : { earlier: [isAny], later: [isActive, isBorrowing] };
+}
+
+/**
  * Returns another claim of this client that the given one must wait for, if there is any.
  * @param {Claim} claim
  */
 export function blockerOf(claim) {
   if (!takesTurns(claim)) return undefined;
-  const blocksFromBehind = (/** @type {Claim} */ other) =>
-    other !== claim && blocks(other, claim, false);
-  for (const { claims, active, special } of claim.locks) {
-    const first = claims.find((other) => other === claim || blocks(other, claim, true));
-    if (first !== claim) return first;
-    const blocker = findIn(active, blocksFromBehind) ?? findIn(special, blocksFromBehind);
-    if (blocker) return blocker;
+  const { earlier, later } = rivalsOf(claim);
+  /** @param {Claim} other */
+  const isEarlier = (other) => byTurn(other, claim) < 0;
+  for (const { claims } of claim.locks) {
+    for (const kind of earlier) {
+      const first = claims.find(kind, (other) => !isEarlier(other) || blocks(other, claim, true));
+      if (first && isEarlier(first)) return first;
+    }
+    for (const kind of later) {
+      const blocker = claims.find(kind, (other) => other !== claim && blocks(other, claim, false));
+      if (blocker) return blocker;
+    }
   }
   return undefined;
 }
 
 /** @param {Claim} claim */
-const waitsInLine = (claim) => isQueued(claim) && !claim.isBorrowing && !isOpenList(claim);
+const isUnblocked = (claim) => !blockerOf(claim);
 
 /** The first claim that waits for a grant of its own and cannot be overtaken. @param {Lock} lock */
 export const firstInLine = (lock) =>
-  /** @type {QueuedClaim | undefined} */ (lock.claims.find(waitsInLine));
+  /** @type {QueuedClaim | undefined} */ (
+    lock.claims.find(needsOwnGrant, (claim) => !isOpenList(claim))
+  );
 
-/** The claim whose acquire may be in the service's queue. @param {Lock} lock */
-function possibleWaiterOf(lock) {
-  if (isHeld(lock)) return undefined;
-  return findIn(lock.active, (claim) => isAsking(claim) && waits(claim));
-}
-
-/**
- * The queued claims that need not wait until the lock is quiet, in the order of their priority.
- * @param {Lock} lock
- */
-function earlyStartersOf(lock) {
-  const queued = specialClaimsOf(lock).filter(isQueued);
-  const waiter = possibleWaiterOf(lock);
+/** A queued claim that can start although the lock may not be quiet. @param {Lock} lock */
+function earlyStarterOf(lock) {
+  const { claims } = lock;
+  const waiter = isHeld(lock) ? undefined : claims.find(mayWaitAtService);
 
   // The service lets a session wait for a lock only once.
   const hasSharedWaiter = !!waiter && isShared(waiter);
-  /** @param {Claim} claim */
-  const wouldWaitTwice = (claim) => hasSharedWaiter && isShared(claim) && waits(claim);
-  const immediate = queued.filter((claim) => !takesTurns(claim) && !wouldWaitTwice(claim));
+  const immediate = claims.find(hasSharedWaiter ? startsBesideSharedWaiter : startsAtOnce);
+  if (immediate) return immediate;
 
-  const firstBorrower = queued.filter((claim) => claim.isBorrowing).slice(0, 1);
+  const borrower = claims.find(isQueuedBorrower);
+  if (borrower && isUnblocked(borrower)) return borrower;
 
   const isOnlyWaitInFlight = !!waiter && !lock.inFlight.size;
-  const sharedWithoutRetry = queued.filter(
-    (claim) => isOnlyWaitInFlight && isShared(claim) && !waits(claim),
-  );
-
-  return [...immediate, ...firstBorrower, ...sharedWithoutRetry];
+  return isOnlyWaitInFlight ? claims.find(triesToShare, isUnblocked) : undefined;
 }
 
 /** @param {QueuedClaim} claim */
@@ -117,18 +168,18 @@ const isReady = (claim) => claim.locks.every(isQuiet) && !claim.state.isDeferred
 
 /** The claim for this lock that can start now, if any. @param {Lock} lock */
 export function nextInTurn(lock) {
-  const candidates = earlyStartersOf(lock);
+  const earlyStarter = earlyStarterOf(lock);
+  if (earlyStarter) return earlyStarter;
   const first = firstInLine(lock);
-  if (first && isReady(first)) candidates.push(first);
-  return candidates.find((claim) => !blockerOf(claim));
+  return first && isReady(first) && isUnblocked(first) ? first : undefined;
 }
 
-/** The other queued claims that would send the same acquire as this one. @param {Claim} claim */
+/** The next queued claims that would send the same acquire as this one. @param {Claim} claim */
 export function duplicatesOf(claim) {
   const { coalescingKey } = claim.request;
   if (!coalescingKey) return [];
-  const others = claim.locks[0].claims.filter((other) => other !== claim && isQueued(other));
-  return others.filter((other) => other.request.coalescingKey === coalescingKey);
+  const next = claim.locks[0].claims.list(mayCoalesce, (_, index) => index < COALESCED_MAX);
+  return next.filter((other) => other !== claim && other.request.coalescingKey === coalescingKey);
 }
 
 /**
@@ -136,24 +187,17 @@ export function duplicatesOf(claim) {
  * @param {AskingClaim} claim
  */
 export const readyCoalescedOf = (claim) =>
-  claim.state.coalesced.filter(
-    (other) => isQueued(other) && !other.isBorrowing && !blockerOf(other),
-  );
-
-/** A grant covers one lock, so a claim with `lockNames` cannot borrow it. @param {Claim} claim */
-export const mayBorrow = (claim) => claim.policy.borrowsGrant && !claim.request.options.lockNames;
+  claim.state.coalesced.filter((other) => needsOwnGrant(other) && isUnblocked(other));
 
 /**
  * While `keepLock` or a handle holds the lock, lets the queued `withLock` calls borrow its grant.
  * @param {Lock} lock
  */
-export function admitBorrowers({ claims, special }) {
-  const lender = findIn(special, (claim) => claim.policy.isStanding && isHolding(claim));
+export function admitBorrowers({ claims }) {
+  const lender = claims.find(isLender);
   if (!lender) return;
-  for (const claim of claims.filter(isQueued)) {
-    const isModeCovered = isShared(claim) || !isShared(lender);
-    if (!mayBorrow(claim) || !isModeCovered) continue;
+  for (const claim of claims.list(isShared(lender) ? couldBorrowShared : couldBorrow)) {
     claim.isBorrowing = true;
-    special.add(claim);
+    reindex(claim);
   }
 }

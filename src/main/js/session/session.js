@@ -9,11 +9,12 @@
  * those of the client in its page.
  */
 import { activation, startTimer } from "../base/clock.js";
-import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
-import { channelKeyOf, channelRefOf, keysOf } from "../base/lock-ref.js";
+import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, forbidsRetry, refusal } from "../base/errors.js";
+import { channelKeyOf, channelRefOf, keyOf, locksIn } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
+import { isAsking } from "../locks/claim.js";
 import { createClaims } from "../locks/claims.js";
 import { createGrants } from "../locks/grants.js";
 import { createInheritedLocks } from "../locks/inherited-locks.js";
@@ -24,11 +25,12 @@ import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
 import { objectionTo } from "../transport/node-abilities.js";
 import { createRequests } from "../transport/requests.js";
+import { createBacklog } from "./backlog.js";
 import { createEarlyRequests } from "./early-requests.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
 import { createStoredSession } from "./stored-session.js";
-/** @import { GrantRef, Json, Settings, Timer, WireLoginReply } from "../base/internal.js" */
+/** @import { GrantRef, Json, Ref, Settings, Timer, WireLoginReply } from "../base/internal.js" */
 import { notePageUser } from "../base/page-user.js";
 /** @import { ChannelRef, LinkState, LockRef, Reply } from "../rtm-locks.js" */
 /** @import { Request, Start } from "../transport/requests.js" */
@@ -133,7 +135,7 @@ export function createSession(options, emit) {
     isLoginPartial,
     askShard: (lock, earliest) => proofs.askShard(lock, earliest),
     isLeaving: (lock) => claims.isHandingOver(lock) || lifecycle.isAdopted(),
-    acquiresOf: (lock) => requests.matching("acquireLock", lock),
+    acquiresOf: requests.sentAcquiresOf,
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
@@ -141,13 +143,18 @@ export function createSession(options, emit) {
   /** @type {import("../locks/claims.js").Claims} */
   const claims = createClaims({ requests, start, grants, inherited, ownTokens, proofs });
   listeners.authorized.add(claims.onAuthorized);
+  const backlog = createBacklog({
+    isCongested: requests.isCongested,
+    owns: (fields) => !!claims.machine.tokenOf(/** @type {Ref} */ (fields)),
+    isInUse: (fields) => locksIn(fields).some((lock) => claims.machine.has(lock) || inherited.has(lock)),
+  });
   const subscriptions = createSubscriptions({
     start,
     grants,
     self: {
       userId,
       owns: (grant) => ownTokens.has(grant) || claims.machine.tokenOf(grant) === grant.fencingToken,
-      asksFor: (lock) => claims.machine.activeClaimsOf(lock).some(({ state }) => state.phase === "ASKING"),
+      asksFor: (lock) => claims.machine.hasClaim(lock, isAsking),
     },
     hasLocksIn,
     isLoggedIn: connection.isLoggedIn,
@@ -162,6 +169,7 @@ export function createSession(options, emit) {
     onHiding: () => tellAll(listeners.hidden),
     onLeaving: () => tellAll(listeners.leaving),
     onHidden() {
+      backlog.flushImpatient();
       requests.flush();
       // Close the connection first, so that no releases are sent: the next page may want these locks.
       if (!connection.isOff()) connection.leave(grants.isHolding());
@@ -197,7 +205,7 @@ export function createSession(options, emit) {
 
   /** Reports the release of an inherited lock. A call that is asking for it gets it, or a new grant. @param {GrantRef} lock */
   function onUnclaimed(lock) {
-    if (!claims.machine.claimsOf(lock).length) tell({ event: "session", type: "LOCK_LOST", cause: "UNCLAIMED", ...lock });
+    if (!claims.machine.hasClaim(lock)) tell({ event: "session", type: "LOCK_LOST", cause: "UNCLAIMED", ...lock });
   }
 
   /** Whether the previous page has left this one a seat or a place at a moderated lock. @param {LockRef} lock */
@@ -207,7 +215,15 @@ export function createSession(options, emit) {
     return !!locks[0]?.moderated && inherited.has(lock);
   }
 
-  const keysInUse = () => [...claims.machine.keys(), ...inherited.keys(), ...requests.all().flatMap(({ fields }) => keysOf(fields))];
+  /** Forgets what is known about the locks that the session neither has nor may get. */
+  function forgetUnusedLocks() {
+    const inheritedKeys = new Set(inherited.keys());
+    grants.retain((lock) => claims.machine.has(lock) || inheritedKeys.has(keyOf(lock)) || requests.has(lock), isChannelInUse);
+  }
+
+  /** @param {ChannelRef} channel */
+  const isChannelInUse = (channel) =>
+    hasLocksIn(channel) || requests.all().some(({ fields }) => channelKeyOf(fields) === channelKeyOf(channel));
 
   // Login
 
@@ -285,7 +301,7 @@ export function createSession(options, emit) {
   /** Lets an acquire that was started before the login reply take over the previous page's place in the queue. */
   const inheritWait = (/** @type {Request} */ request) => {
     const wait = request.op === "acquireLock" && !request.isAbandoned && inherited.claim(request.fields);
-    if (wait) Object.assign(requests.renumber(request, wait.id), wait);
+    if (wait) requests.setAttempts(requests.renumber(request, wait.id), wait);
   };
 
   const onNewSession = () => {
@@ -337,6 +353,7 @@ export function createSession(options, emit) {
     if (cause === TOO_LARGE) refuseLongest(reason);
     if (connection.isOff() || currentState === "SUSPENDED") {
       const isSessionOver = currentState === "IDLE" || isTakenOver;
+      backlog.fail((op) => error ?? refusal(op, UNAVAILABLE, reason));
       // A request that was sent behind the first login fails like one that has waited for it.
       for (const request of requests.all())
         requests.abandon(request, error && !(request.sends && loginReply) ? error : reason, isSessionOver);
@@ -378,7 +395,7 @@ export function createSession(options, emit) {
     storedSession.remove();
     lifecycle.leave();
     inherited.clear();
-    grants.retain([]);
+    grants.retain(() => false, () => false);
     loginReply = undefined;
     subscriptions.onSessionEnd();
   }
@@ -402,10 +419,11 @@ export function createSession(options, emit) {
   /** @param {Json} message */
   function onMessage(message) {
     grants.check();
+    flushBeforeDismissal(message);
     if (message.event === "heartbeat") {
       inherited.onHeld(message.held);
       proofs.onHeartbeat(message);
-      if (!isLoginPartial()) grants.retain(keysInUse());
+      if (!isLoginPartial()) forgetUnusedLocks();
       lifecycle.listenLast();
     } else if (message.event === "lock") {
       if (subscriptions.onLockEvent(message)) emit("lock", message);
@@ -418,6 +436,14 @@ export function createSession(options, emit) {
       requests.onReply(message);
     }
     if (message.event !== "lock") subscriptions.tidy();
+    backlog.onFrame();
+  }
+
+  /** The removal of a channel and the dismissal of a user also end the calls that wait in this client. @param {Json} message */
+  function flushBeforeDismissal(message) {
+    if (message.type === "LOCK_LOST" && forbidsRetry(message)) backlog.flushChannel(message);
+    const refused = message.errorCode && forbidsRetry(message.detail) && requests.get(message.id);
+    if (refused) backlog.flushChannel(refused.fields);
   }
 
   /** @param {{ event: string, type?: string, cause?: string }} message */
@@ -456,6 +482,7 @@ export function createSession(options, emit) {
   function start(op, fields, more) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
+    if (op === "releaseLock" || op === "commitLock") backlog.flushChanges(fields);
     // Connect on demand. If the login fails before `request` is created, as in a runtime without WebSocket, `onState` cannot fail the
     // request, so do that here.
     if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
@@ -503,6 +530,8 @@ export function createSession(options, emit) {
     lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
     if (lastSaves.length) await Promise.all(lastSaves);
+    backlog.flushImpatient();
+    backlog.fail((op) => refusal(op, UNAVAILABLE, "logged out"));
     end("LOGOUT");
     requests.endAcquires();
     const isPassedOn = !loginReply && storedSession.resumeToken();
@@ -538,7 +567,7 @@ export function createSession(options, emit) {
     return promise;
   }
 
-  const parts = { connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };
+  const parts = { backlog, connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };
   const state = { isEnded: () => isEnded, isOnline: () => isOnline, tokenError: () => tokenError, token: token.current };
   return { ...parts, ...state, start, login, revive, logout, inheritsModerated, renewToken: token.renew };
 }

@@ -15,6 +15,7 @@ import { OUTCOME_UNKNOWN, refusal } from "../base/errors.js";
 const IS_LASTING = /^(set|remove|revoke|commit)Lock$|(Waiter|Channel)$/;
 /** The calls that are no reason to send an earlier acquire. */
 const NEEDS_NO_GRANT = /^(acquireLock|cancelAcquire|changeWait|askForLock|getLock)$/;
+const needsGrant = (/** @type {Request} */ { op }) => !NEEDS_NO_GRANT.test(op);
 
 /**
  * @param {object} requests
@@ -32,8 +33,7 @@ export function createLastCalls({ all, transmit, abandon, cancel }, order) {
 
   const isAcquire = (/** @type {Request} */ { op }) => op === "acquireLock";
   const isWaiting = (/** @type {Request} */ request) => !request.sends || !!request.backoff || order.isPostponed(request);
-  const isNeeded = (/** @type {Request} */ request) =>
-    !isAcquire(request) || order.after(request).some(({ op }) => !NEEDS_NO_GRANT.test(op));
+  const isNeeded = (/** @type {Request} */ request) => !isAcquire(request) || order.nextAfter(request, needsGrant).length > 0;
 
   /** @param {Request} acquire */
   function isSentDespiteLogout(acquire) {

@@ -34,6 +34,7 @@
  */
 import { BUSY, causeOf } from "../base/errors.js";
 import { channelKeyOf, keysOf } from "../base/lock-ref.js";
+import { Queue, bySerial, isAny } from "../base/queue.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Request } from "./requests.js" */
 
@@ -79,8 +80,11 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
  * @property {Request[]} [undoers] for a `setLock` that has succeeded: the earlier requests because of which it is repeated
  */
 
+/** @typedef {import("../base/queue.js").Kind<Request>} Kind */
+
+const wasSent = (/** @type {Request} */ { sends }) => sends > 0;
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
-export const isStorageCall = (/** @type {Request} */ { op }) => op.endsWith("ChannelMetadata");
+export const isStorageCall = (/** @type {{ op: string }} */ { op }) => op.endsWith("ChannelMetadata");
 const usesStorage = (/** @type {Request} */ request) =>
   isStorageCall(request) || (request.op === "commitLock" && !!Object(request.fields).storage);
 
@@ -98,7 +102,7 @@ export const hadNoEffect = (reply) => !!reply.errorCode || reply.cancelled === f
 export function createLockOrder(transmit, sendPing, hurry) {
   /** @type {Map<Request, Place>} */
   const places = new Map();
-  /** The pending requests of each lock, oldest first. @type {Map<string, Request[]>} */
+  /** The pending requests of each lock, oldest first. @type {Map<string, Queue<Request>>} */
   const queues = new Map();
   /** The latest pending request that uses the storage of each channel. @type {Map<string, StorageUse>} */
   const latestUses = new Map();
@@ -107,14 +111,30 @@ export function createLockOrder(transmit, sendPing, hurry) {
   /** The pending requests that free a lock, by channel. @type {Map<string, Set<Request>>} */
   const freeing = new Map();
 
-  /** @param {Request} request @param {(queue: Request[], index: number) => Request[]} pick */
-  const neighbours = (request, pick) => {
-    const ownQueues = (places.get(request)?.keys ?? []).map((key) => queues.get(key) ?? []);
-    return [...new Set(ownQueues.flatMap((queue) => pick(queue, queue.indexOf(request))))];
-  };
+  /** @param {Request} request */
+  const queuesOf = (request) => (places.get(request)?.keys ?? []).map((key) => /** @type {Queue<Request>} */ (queues.get(key)));
 
-  const before = (/** @type {Request} */ request) => neighbours(request, (queue, index) => queue.slice(0, index));
-  const after = (/** @type {Request} */ request) => neighbours(request, (queue, index) => queue.slice(index + 1));
+  /** The earlier requests for the same locks. @param {Request} request @param {Kind} kind */
+  const before = (request, kind) => queuesOf(request).flatMap((queue) => queue.list(kind, ({ serial }) => serial < request.serial));
+
+  /** The later requests for the same locks. @param {Request} request @param {Kind} kind */
+  const after = (request, kind) => queuesOf(request).flatMap((queue) => queue.list(kind).filter(({ serial }) => serial > request.serial));
+
+  /** @param {Request} request @param {Kind} kind */
+  const hasBefore = (request, kind) => queuesOf(request).some((queue) => (queue.find(kind)?.serial ?? Infinity) < request.serial);
+
+  /** The next request of this kind for each of its locks. @param {Request} request @param {Kind} kind */
+  const nextAfter = (request, kind) =>
+    queuesOf(request).flatMap((queue) => queue.find(kind, ({ serial }) => serial > request.serial) ?? []);
+
+  /** Call this after a change of a request's flags or `sends`. @param {Request} request */
+  const reindex = (request) => queuesOf(request).forEach((queue) => queue.update(request));
+
+  /** @param {Request} request @param {Partial<Place>} flags */
+  const setFlags = (request, flags) => {
+    Object.assign(places.get(request) ?? {}, flags);
+    reindex(request);
+  };
 
   const isRefused = (/** @type {Request} */ request) => !!places.get(request)?.isRefused;
   const isHeldBack = (/** @type {Request} */ request) => !!places.get(request)?.isHeldBack;
@@ -126,10 +146,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
 
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
-    const next = neighbours(request, (queue, index) => {
-      for (let i = index + 1; i < queue.length; i++) if (isHeldBack(queue[i])) return [queue[i]];
-      return [];
-    });
+    const next = new Set(nextAfter(request, isHeldBack));
     const followers = places.get(request)?.followers;
     for (const each of [...next, ...(followers ?? [])]) resume(each);
     followers?.clear();
@@ -193,6 +210,22 @@ export function createLockOrder(transmit, sendPing, hurry) {
       (other) => other.serial < request.serial && channelKeyOf(other.fields) === channelKeyOf(request.fields) && mayBeRefused(other),
     );
 
+  /** Whether a request has to wait for earlier ones. If so, they are made to end soon. @param {Request} request @param {Place} place */
+  const mustWait = (request, place) => {
+    const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
+    if (channelBlocker) places.get(channelBlocker)?.followers.add(request);
+    const blocks = blockerTestOf(request, place);
+    // A postponed request needs no ping, so it does not matter how many of them are ahead.
+    const waitsOnlyForPostponed = !channelBlocker && blocks === isPostponed && !request.isUrgent;
+    if (waitsOnlyForPostponed) return hasBefore(request, isPostponed);
+    // The queues of its locks, which may be long, matter only once the channel's blocker has gone ahead.
+    const blockers = channelBlocker ? [channelBlocker] : before(request, isAny).filter(blocks);
+    if (!blockers.length) for (const each of before(request, isPostponed)) place.overtaken.add(each);
+    blockers.filter(mayBeQueued).forEach(pingBehind);
+    if (request.isUrgent) blockers.forEach(hurry);
+    return blockers.length > 0;
+  };
+
   /** The locks that held-back requests will free in the channel of this request. @param {Request} request */
   const keysToBeFreed = ({ fields }) => [...new Set([...(freeing.get(channelKeyOf(fields)) ?? [])].filter(isHeldBack).flatMap(lockKeysOf))];
 
@@ -201,9 +234,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
     resumeAfter(request);
     const { keys = [], use } = places.get(request) ?? {};
     for (const key of keys) {
-      const queue = queues.get(key) ?? [];
-      queue.splice(queue.indexOf(request), 1);
-      if (!queue.length) queues.delete(key);
+      queues.get(key)?.delete(request);
+      if (!queues.get(key)?.size) queues.delete(key);
     }
     if (use) removeUse(use);
     places.delete(request);
@@ -215,6 +247,9 @@ export function createLockOrder(transmit, sendPing, hurry) {
   return {
     before,
     after,
+    hasBefore,
+    nextAfter,
+    reindex,
     isPostponed,
     resume,
     remove,
@@ -230,28 +265,16 @@ export function createLockOrder(transmit, sendPing, hurry) {
       const use = usesStorage(request) ? addUse(request) : undefined;
       const flags = { isRefused: false, isHeldBack: false, keepsTurn: false };
       places.set(request, { keys, use, ...flags, overtaken: new Set(), followers: new Set() });
-      for (const key of keys) {
-        const queue = queues.get(key) ?? [];
-        queue.push(request);
-        queues.set(key, queue);
-      }
+      for (const key of keys) queues.set(key, (queues.get(key) ?? new Queue(bySerial)).add(request));
     },
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */
     holdsBack(request) {
       const place = places.get(request);
       if (!place) return false;
-      if (request.isFlushed) return (place.isHeldBack = false);
-      const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
-      if (channelBlocker) places.get(channelBlocker)?.followers.add(request);
-      // The queues of its locks, which may be long, matter only once that request has gone ahead.
-      const earlier = channelBlocker ? [] : before(request);
-      const blockers = channelBlocker ? [channelBlocker] : earlier.filter(blockerTestOf(request, place));
-      place.isHeldBack = blockers.length > 0;
-      if (!place.isHeldBack) for (const each of earlier.filter(isPostponed)) place.overtaken.add(each);
-      blockers.filter(mayBeQueued).forEach(pingBehind);
-      if (request.isUrgent) blockers.forEach(hurry);
-      return place.isHeldBack;
+      const isWaiting = !request.isFlushed && mustWait(request, place);
+      setFlags(request, { isHeldBack: isWaiting });
+      return isWaiting;
     },
 
     /** @param {Request} request */
@@ -261,6 +284,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
       if (request.op === "getLock") return remove(request);
       place.ping = undefined;
       if (mayBeQueued(request)) place.isRefused = false;
+      reindex(request);
       resumeAfter(request);
     },
 
@@ -272,22 +296,16 @@ export function createLockOrder(transmit, sendPing, hurry) {
     postpone(request, wasRefused) {
       const place = places.get(request);
       if (!place || isStorageCall(request)) return;
-      place.isRefused = wasRefused;
+      setFlags(request, { isRefused: wasRefused });
       if (!request.sends) place.overtaken.clear();
-      for (const later of after(request)) if (later.sends) places.get(later)?.overtaken.add(request);
+      for (const later of after(request, wasSent)) places.get(later)?.overtaken.add(request);
     },
 
     /** A request whose turn has come has to wait for another reason. @param {Request} request */
-    delay(request) {
-      const place = places.get(request);
-      if (place) place.isHeldBack = true;
-    },
+    delay: (request) => setFlags(request, { isHeldBack: true }),
 
     /** Makes a postponed request wait for its turn, even if it frees a lock. @param {Request} request */
-    holdBack(request) {
-      const place = places.get(request);
-      if (place) Object.assign(place, { isHeldBack: true, keepsTurn: true });
-    },
+    holdBack: (request) => setFlags(request, { isHeldBack: true, keepsTurn: true }),
 
     /** Whether this final reply came out of turn, so that the request has to be repeated. @param {Request} request @param {Json} reply */
     needsRepeat(request, reply) {

@@ -44,6 +44,8 @@ export function createPacing(transmit, sendPing) {
   }
 
   return {
+    isCongested: acquires.isCongested,
+
     /** Whether a request may be sent now. If not, `transmit` is called when it may. @param {Request} request */
     admits: (request) => needsNoWindow(request) || windowOf(request).admits(request),
 

@@ -21,8 +21,9 @@
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
 import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
-import { keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
+import { keyOf, keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
+import { Queue, bySerial } from "../base/queue.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLastCalls } from "./last-calls.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
@@ -47,6 +48,17 @@ const ROUND_TRIP_MS_MAX = 1000;
 const RENEWAL_MS_MAX = 10_000;
 /** After the timeout of a wait, the service has this long, plus two round trips, to report it or to grant a free lock. */
 const LAST_REPLY_MS = 1000;
+
+/** @typedef {import("../base/queue.js").Kind<Request>} Kind */
+
+/** @type {Record<string, Kind>} */
+const kindsByOp = {};
+/** The kind of the requests with this operation. @param {string} op */
+const ofOp = (op) => (kindsByOp[op] ??= (request) => request.op === op);
+/** @type {Kind} */
+const isSentAcquire = ({ op, sends, sentAt }) => op === "acquireLock" && (sends > 0 || sentAt !== undefined);
+/** @type {Kind} */
+const hasAcquireId = ({ fields }) => fields.acquireId;
 
 /** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
@@ -105,7 +117,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const pending = new Set();
   /** @type {Map<number, Request>} */
   const byId = new Map();
-  /** By each lock that they name, or else by their channel. @type {Map<string, Set<Request>>} */
+  /** By each lock that they name, or else by their channel. @type {Map<string, Queue<Request>>} */
   const byLock = new Map();
   /** @type {Set<Request>} */
   const backingOff = new Set();
@@ -118,11 +130,22 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   let roundTripMs = 0;
 
   const all = () => [...pending];
+  /** @param {Fields} ref @param {Kind} kind */
+  const ofKind = (ref, kind) => {
+    const found = keysOf(ref).flatMap((key) => byLock.get(key)?.list(kind) ?? []);
+    return found.length > 1 ? [...new Set(found)].sort(bySerial) : found;
+  };
   /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
-    [...new Set(keysOf(ref).flatMap((key) => [...(byLock.get(key) ?? [])]))]
-      .filter((request) => request.op === op && overlap(request.fields, ref))
-      .sort((a, b) => a.serial - b.serial);
+    ofKind(ref, ofOp(op)).filter(({ fields }) => overlap(fields, ref));
+  const sentAcquiresOf = (/** @type {Fields} */ ref) => ofKind(ref, isSentAcquire);
+
+  /** @param {Request} request @param {{ sends: number, sentAt?: number }} attempts */
+  const setAttempts = (request, attempts) => {
+    Object.assign(request, attempts);
+    for (const key of keysOf(request.fields)) byLock.get(key)?.update(request);
+    order.reindex(request);
+  };
 
   /** Makes a request urgent, because an urgent one has to wait for it. A new acquire is never urgent. @param {Request} request */
   function hurry(request) {
@@ -133,12 +156,15 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   }
 
   /** Whether a request frees a lock that an unanswered acquire may have got. @param {Request} request */
-  const releasesSentAcquire = ({ op, fields }) => op === "releaseLock" && matching("acquireLock", fields).some(({ sends }) => sends);
+  const releasesSentAcquire = ({ op, fields }) => op === "releaseLock" && sentAcquiresOf(fields).some(({ sends }) => sends);
 
   const forget = (/** @type {Request} */ request) => {
     pending.delete(request);
     byId.delete(request.id);
-    for (const key of keysOf(request.fields)) if (byLock.get(key)?.delete(request) && !byLock.get(key)?.size) byLock.delete(key);
+    for (const key of keysOf(request.fields)) {
+      byLock.get(key)?.delete(request);
+      if (!byLock.get(key)?.size) byLock.delete(key);
+    }
     backingOff.delete(request);
     pacing.remove(request);
     order.remove(request);
@@ -166,7 +192,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     request.isUrgent = continuesWork(request) || releasesSentAcquire(request);
     pending.add(request);
     byId.set(id, request);
-    for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Set()).add(request));
+    for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Queue(bySerial)).add(request));
     order.add(request);
     const setDeadline = () => {
       request.waitEndsAt = now() + waitMs;
@@ -184,7 +210,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
 
   /** Whether an earlier release or cancellation would affect this acquire, because it has followed a new id. @param {Request} request */
   const isCoveredByEarlier = (request) =>
-    request.op === "acquireLock" && order.before(request).some(({ fields }) => (fields.acquireId ?? 0) >= request.id);
+    request.op === "acquireLock" && order.before(request, hasAcquireId).some(({ fields }) => (fields.acquireId ?? 0) >= request.id);
 
   /** The service counts `timeoutMs` from the arrival of an acquire, so a delayed one asks only for the rest. @param {Request} request */
   const shortenWait = (request) => {
@@ -225,10 +251,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     if (!sends && isCoveredByEarlier(request)) renumber(request, nextId());
     if (!sends) shortenWait(request);
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
-    Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
+    setAttempts(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
     const isSent = sendText(request.text);
     if (isSent) order.onSent(request);
-    else Object.assign(request, { sentAt, sends });
+    else setAttempts(request, { sentAt, sends });
     return isSent;
   };
 
@@ -277,7 +303,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
     postpone(request, true);
     // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
-    const waitsForTurn = errorCode === RATE_LIMITED && order.before(request).some(order.isPostponed);
+    const waitsForTurn = errorCode === RATE_LIMITED && order.hasBefore(request, order.isPostponed);
     if (waitsForTurn) {
       pacing.remove(request);
       return order.holdBack(request);
@@ -351,8 +377,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const mayBeGranted = !isSessionOver && sends && op === "acquireLock";
     if (!mayBeGranted && (isSessionOver || !mustArrive)) forget(request);
     if (isAbandoned) return;
-    const waitsBefore = matching(op, fields).some((each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry);
-    if (mayBeGranted && !waitsBefore) cancel(fields, request.id);
+    const waitsBefore = (/** @type {Request} */ each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry;
+    if (mayBeGranted && !sentAcquiresOf(fields).some(waitsBefore)) cancel(fields, request.id);
     request.isAbandoned = true;
     if (sends) pacing.remove(request);
     const errorCode = mustArrive || sends ? OUTCOME_UNKNOWN[0] : UNAVAILABLE;
@@ -367,7 +393,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
 
   /** Gives a request a new id, so that any reply to it belongs to its next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
-    if (request.op === "acquireLock") order.after(request).forEach((later) => followAcquire(later, request.id, id));
+    if (request.op === "acquireLock") order.after(request, hasAcquireId).forEach((later) => followAcquire(later, request.id, id));
     byId.delete(request.id);
     Object.assign(request, { id, text: textOf(id, request.op, request.fields), sentAt: undefined });
     byId.set(id, request);
@@ -391,6 +417,11 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     isPostponed: order.isPostponed,
     all,
     matching,
+    sentAcquiresOf,
+    setAttempts,
+    isCongested: pacing.isCongested,
+    /** Whether a request for the lock is pending. @param {Fields} lock @param {string} [op] */
+    has: (lock, op) => !!byLock.get(keyOf(lock))?.find(op ? ofOp(op) : undefined),
     start,
     transmit,
     transmitWith,
@@ -419,7 +450,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       for (const request of all()) {
         const { op, sends, isAbandoned, mustArrive, fields } = request;
         const mayRepeat = !sends || IS_IDEMPOTENT.test(op) || fields.retry;
-        const followsAcquire = order.before(request).some((earlier) => earlier.op === "acquireLock");
+        const followsAcquire = order.hasBefore(request, ofOp("acquireLock"));
         const isKept = mustArrive ? followsAcquire : mayRepeat && !isAbandoned;
         if (isKept) renumber(request, idOf(request));
         else abandon(request, "the session ended", true);

@@ -53,6 +53,9 @@ export function createSendWindow(transmit, sendPing) {
   }
 
   return {
+    /** Whether enough requests are waiting to fill the window again. */
+    isCongested: () => backlog.size >= REQUESTS_MAX,
+
     /** Whether a request may be sent now. If not, `transmit` is called when it may. @param {Request} request */
     admits(request) {
       if (!backlog.size && admitted.size < REQUESTS_MAX) admitted.add(request);

@@ -2,7 +2,7 @@
 /**
  * A page makes bursts of calls for the same locks without awaiting them, while the service refuses many for the moment, and connections
  * break. After each burst, the locks and the page's grants must be what the calls leave if they run one after the other. Some bursts
- * also use the channel's storage, or end with a logout. The last one runs beside a batch.
+ * also use the channel's storage, or end with a logout. The last two run beside batches.
  * @format
  */
 import { SimulatedPage } from "./simulated-tab.js";
@@ -17,6 +17,8 @@ const SETTLE_MS = 40_000;
 const DEFAULT_TTL = 10;
 /** More calls than the client sends at once. */
 const BATCH_MIN = 260;
+/** More calls than the client begins at once. */
+const LARGE_BATCH_MIN = 1050;
 const BROKEN = 1006;
 
 /** @typedef {{ ttl: number, isOwned: boolean } | undefined} LockState undefined if the lock does not exist */
@@ -62,7 +64,45 @@ export class OrderSimulation extends Simulation {
     await this.advance(SETTLE_MS);
     for (let burst = 0; burst < BURSTS; burst++) await this.#burst(`channel${burst}`);
     for (let burst = 0; burst < STORAGE_BURSTS; burst++) await this.#storageBurst(`storage${burst}`);
+    await this.#burstBehindTasks("behind");
     await this.#lastBurst("last");
+  }
+
+  /**
+   * A burst follows a large batch of `withLock` calls, of which some may be aborted. The tasks of each lock must run once and in their
+   * order, and a lock that the page holds must last.
+   * @param {string} channel
+   */
+  async #burstBehindTasks(channel) {
+    const { lock } = this.rtm;
+    const fail = (text) => this.broken("callsTakeEffectInOrder", `${channel}: ${text}`);
+    const held = lock.acquireLock({ channel: "tasks", lockName: "held", create: true });
+    await this.advance(SETTLE_MS);
+    const [lockCount, sharedPart, abortedPart] = [this.pick([20, 700]), this.pick([0, 0.5, 1]), this.pick([0, 0.5])];
+    const controller = new AbortController();
+    /** For each lock, the latest task that has run, and the latest exclusive one. */
+    const latest = Array.from({ length: lockCount }, () => ({ any: -1, exclusive: -1 }));
+    const count = Math.round(this.between(LARGE_BATCH_MIN, LARGE_BATCH_MIN + 200));
+    let open = count;
+    for (let i = 0; i < count; i++) {
+      const mode = this.chance(sharedPart) ? "shared" : "exclusive";
+      const signal = this.chance(abortedPart) ? controller.signal : undefined;
+      const seen = latest[i % lockCount];
+      const task = () => {
+        if (i <= (mode === "shared" ? seen.exclusive : seen.any)) fail(`task ${i} runs after a later one`);
+        seen.any = Math.max(seen.any, i);
+        if (mode === "exclusive") seen.exclusive = i;
+      };
+      const outcome = lock.withLock({ channel: "tasks", lockName: `${i % lockCount}`, create: true, mode, signal }, task);
+      outcome.catch((error) => error === signal?.reason || fail(`task ${i} fails: ${error}`)).then(() => open--);
+    }
+    const burst = this.#burst(channel);
+    controller.abort();
+    await burst;
+    for (let left = 5; open && left > 0; left--) await this.advance(SETTLE_MS);
+    if (open) fail(`${open} tasks have not ended`);
+    if ((await held).signal.aborted) fail("the held lock is lost");
+    if (this.failure) throw this.failure;
   }
 
   /** An owner stores its work beside a batch, and logs out at once. The commit may be throttled. @param {string} channel */

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The calls of a large batch wait in the client before they begin. The app must not notice that.
+ * @format
+ */
+import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
+import { test } from "node:test";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { inWorld } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
+
+const BATCH = 1300;
+const RATE_LIMITED = -10021;
+const ONE = { ...DOC, create: true };
+const row = (i) => ({ channel: "rows", lockName: `${i}`, create: true });
+const nothing = () => {};
+const times = (count, call) => Array.from({ length: count }, (_, i) => call(i));
+const batchOf = (rtm, options) => times(BATCH, (i) => rtm.lock.withLock({ ...row(i), ...options }, nothing));
+const write = (rtm, guard) => rtm.storage.setChannelMetadata({ ...guard, data: [{ key: "k", value: "v" }] });
+
+/** Returns a function that lists the distinct outcomes of the calls so far. */
+function watch(calls) {
+  const outcomes = calls.map(() => "pending");
+  const nameOf = (error) => error.detail?.cause ?? error.errorCode ?? error;
+  calls.forEach(async (call, i) => (outcomes[i] = await call.then(() => "ok", nameOf)));
+  return () => [...new Set(outcomes)];
+}
+
+/** Starts a batch that makes no progress for some seconds. */
+async function stuckBatch({ service, advance, alice }, options) {
+  times(BATCH, () => service.refuseNext("acquireLock", RATE_LIMITED));
+  const outcomes = watch(batchOf(alice, options));
+  await advance(10);
+  return outcomes;
+}
+
+test(
+  "callsOfABatch_beginInTheirOrder_withTheOptionsThatTheyHad_andNeedNoTimer",
+  inMemory(async ({ alice }) => {
+    const options = row(0);
+    const names = [];
+    const work = ({ lockName }) => names.push(Number(lockName));
+    await Promise.all(times(BATCH, (i) => alice.lock.withLock(Object.assign(options, row(i)), work)));
+    assert.deepEqual(names, times(BATCH, Number));
+  }),
+);
+
+test(
+  "badArgument_andAbortedSignal_rejectAtOnce_behindABatch",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    watch(batchOf(rtm));
+    const bad = [
+      { ...ONE, lockName: "" },
+      { ...ONE, signal: AbortSignal.abort("early") },
+    ];
+    const outcomes = watch(bad.map((options) => rtm.lock.withLock(options, nothing)));
+    await turn();
+    assert.deepEqual(outcomes(), [-14005, "early"]);
+  }),
+);
+
+test(
+  "abort_endsAWholeBatchAtOnce_withOneListener",
+  inMemory(async (world) => {
+    const controller = new AbortController();
+    const outcomes = await stuckBatch(world, { signal: controller.signal });
+    assert.equal(getEventListeners(controller.signal, "abort").length, 1);
+    world.ops();
+    controller.abort("stop");
+    await turn();
+    assert.deepEqual([outcomes(), getEventListeners(controller.signal, "abort")], [["stop"], []]);
+    await world.advance(10_000);
+    assert.ok(!world.ops().includes("acquireLock"));
+  }),
+);
+
+test(
+  "timeout_countsFromTheCall",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    watch(times(BATCH, (i) => rtm.lock.setLock(row(i))));
+    watch([rtm.lock.withLock({ ...ONE, timeoutMs: 1000 }, nothing)]);
+    world.time.freeze(400);
+    await world.time.advance(10);
+    const { timeoutMs } = world.last.received.find(({ op }) => op === "acquireLock");
+    assert.ok(timeoutMs > 580 && timeoutMs <= 600, `${timeoutMs}`);
+  }),
+);
+
+test(
+  "batchWithTimeouts_endsInTime",
+  inMemory(async (world) => {
+    const outcomes = await stuckBatch(world, { timeoutMs: 200 });
+    await world.advance(1300);
+    assert.ok(!outcomes().includes("pending"));
+  }),
+);
+
+for (const [op, call] of Object.entries({
+  releaseLock: (rtm) => rtm.lock.releaseLock(DOC),
+  commitLock: (rtm) => rtm.lock.commitLock({ ...DOC, storage: [{ key: "k", value: "v" }] }),
+  cancelAcquire: (rtm) => rtm.lock.cancelAcquire(DOC),
+  askForLock: (rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }),
+  removeLock: (rtm) => rtm.lock.removeLock(DOC),
+  removeChannel: (rtm) => rtm.removeChannel(DOC.channel),
+  setChannelMetadata: (rtm) => write(rtm, DOC),
+  logout: (rtm) => rtm.logout(),
+})) {
+  test(
+    `${op}_followsTheEarlierCallsForItsLock_pastAnAbortedOne`,
+    inMemory(async ({ advance, alice, sent }) => {
+      watch(times(BATCH, () => alice.storage.getChannelMetadata({ channel: "rows" })));
+      const controller = new AbortController();
+      watch([alice.lock.setLock(DOC), alice.lock.withLock({ ...ONE, signal: controller.signal }, nothing)]);
+      controller.abort();
+      watch([call(alice)]);
+      await advance(3000);
+      const ops = sent.filter((frame) => frame.channel === DOC.channel || frame.op === op).map((frame) => frame.op);
+      assert.deepEqual(ops, ["setLock", op]);
+    }),
+  );
+}
+
+test(
+  "releaseOfWithLock_followsTheWritesOfItsFunction",
+  inMemory(async ({ advance, alice, ops }) => {
+    const outcomes = watch([alice.lock.withLock(ONE, () => void watch(times(BATCH, () => write(alice, { channel: DOC.channel }))))]);
+    await advance(3000);
+    assert.deepEqual([outcomes(), ops().indexOf("releaseLock")], [["ok"], 1 + BATCH]);
+  }),
+);
+
+test(
+  "callsForAKeptLock_passAStuckBatch",
+  inMemory(async (world) => {
+    const { advance, alice } = world;
+    alice.lock.keepLock(DOC, nothing);
+    await advance(10);
+    await stuckBatch(world);
+    const outcomes = watch([alice.lock.withLock(DOC, () => write(alice, DOC))]);
+    await turn();
+    assert.deepEqual(outcomes(), ["ok"]);
+  }),
+);
+
+test(
+  "cancelAcquire_endsAWaitingCall",
+  inMemory(async (world) => {
+    await stuckBatch(world);
+    const outcomes = times(2, () => watch([world.alice.lock.withLock(ONE, nothing)]))[1];
+    watch([world.alice.lock.cancelAcquire(DOC)]);
+    await turn();
+    assert.deepEqual(outcomes(), ["CANCELLED"]);
+  }),
+);
+
+test(
+  "logout_failsTheWholeBatch",
+  inMemory(async (world) => {
+    const outcomes = await stuckBatch(world);
+    await world.alice.logout();
+    assert.deepEqual(outcomes(), [-14009]);
+  }),
+);
+
+test(
+  "longOutage_failsTheWholeBatch",
+  inMemory(async ({ service, advance, alice }) => {
+    service.disconnect("alice");
+    await advance(10);
+    const outcomes = watch(batchOf(alice));
+    while (alice.linkState !== "SUSPENDED") await advance(1000);
+    assert.deepEqual(outcomes(), [-14009]);
+  }),
+);
+
+test(
+  "removalOfTheChannel_endsTheWholeBatch",
+  inMemory(async (world) => {
+    const { advance, alice, bob } = world;
+    alice.lock.keepLock(row("kept"), nothing);
+    await advance(10);
+    const outcomes = await stuckBatch(world);
+    await bob.removeChannel("rows");
+    await advance(10);
+    assert.deepEqual(outcomes(), ["CHANNEL_REMOVED"]);
+  }),
+);
+
+test(
+  "acquiresForAnOwnedLock_leaveAWindowAtATime",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    const acquired = rtm.lock.acquireLock(DOC);
+    await world.last.reply(world.last.expect("acquireLock"), { ...DOC, fencingToken: 7, ttl: 10, mode: "exclusive", waitedMs: 0 });
+    await acquired;
+    watch(times(BATCH, () => rtm.lock.acquireLock(DOC)));
+    await world.time.advance(10);
+    assert.equal(world.last.received.length, 257);
+  }),
+);

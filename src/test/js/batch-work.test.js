@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Each call of a batch costs the same, however large the batch is. The work is counted without a clock, as the number of functions and
+ * blocks of the client that the engine has run.
+ * @format
+ */
+import assert from "node:assert/strict";
+import { Session } from "node:inspector/promises";
+import { test } from "node:test";
+
+const inspector = new Session();
+inspector.connect();
+await inspector.post("Profiler.enable");
+await inspector.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
+// The engine counts only in modules that it loads from here on.
+const { DOC, inMemory } = await import("./support/in-memory.js");
+
+const [SMALL, LARGE] = [1200, 3600];
+const GROWTH_MAX = 1.25;
+const ONE = { ...DOC, create: true };
+const SHARED = { ...ONE, mode: "shared" };
+const row = (i) => ({ channel: `rows${i % 10}`, lockName: `${i}`, create: true });
+const nothing = () => {};
+
+/** The client's work since the previous call. The counters are read at once, before any promise can settle. */
+async function takeWork() {
+  const { result } = await inspector.post("Profiler.takePreciseCoverage");
+  const scripts = result.filter(({ url }) => /main\/js\/(?!testing)/.test(url));
+  return scripts.flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges)).reduce((sum, { count }) => sum + count, 0);
+}
+
+async function workPerCall(context, count, call, prepare = nothing) {
+  let work;
+  await inMemory(async (world) => {
+    await prepare(world);
+    await world.advance(100);
+    takeWork();
+    const calls = Array.from({ length: count }, (_, i) => call(world.alice, i));
+    const inLoop = takeWork();
+    let isOver = false;
+    const outcome = Promise.all(calls).finally(() => (isOver = true));
+    while (!isOver) await world.advance(100);
+    await outcome;
+    work = { inLoop: (await inLoop) / count, total: ((await inLoop) + (await takeWork())) / count };
+    world.service.stop();
+  })(context);
+  return work;
+}
+
+const keep = (lock) => (world) => world.alice.lock.keepLock(lock, nothing);
+
+const BATCHES = {
+  withLock_forRows: [(rtm, i) => rtm.lock.withLock(row(i), nothing)],
+  withLock_forOneLock: [(rtm) => rtm.lock.withLock(ONE, nothing)],
+  sharedWithLock: [(rtm) => rtm.lock.withLock(SHARED, nothing)],
+  sharedWithLock_thatAllHoldTheLock: [(rtm) => rtm.lock.withLock(SHARED, () => new Promise((resolve) => setTimeout(resolve, 500)))],
+  sharedWithLock_withDifferentOptions: [(rtm, i) => rtm.lock.withLock({ ...SHARED, timeoutMs: 100_000 + i }, nothing)],
+  sharedAndExclusiveInTurn: [(rtm, i) => rtm.lock.withLock(i % 2 ? SHARED : ONE, nothing)],
+  withLock_besideKeepLock: [(rtm) => rtm.lock.withLock(ONE, nothing), keep(ONE)],
+  sharedWithLock_besideKeepLock: [(rtm) => rtm.lock.withLock(SHARED, nothing), keep(SHARED)],
+  webLocks_forOneLock: [(rtm) => rtm.locks(DOC.channel).request(DOC.lockName, nothing)],
+  setLock_forOneLock: [(rtm) => rtm.lock.setLock({ ...DOC, ifExists: "keep" })],
+  acquireLock_forOneLock: [(rtm) => rtm.lock.acquireLock(ONE)],
+};
+
+for (const [name, batch] of Object.entries(BATCHES)) {
+  test(`${name}_costsTheSameForEachCall`, async (context) => {
+    const [small, large] = [await workPerCall(context, SMALL, ...batch), await workPerCall(context, LARGE, ...batch)];
+    assert.ok(large.total < GROWTH_MAX * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
+  });
+}
+
+test("furtherCallOfALoop_costsLittleMoreThanCheckingItsArguments", async (context) => {
+  const inLoop = async (count, call) => count * (await workPerCall(context, count, call)).inLoop;
+  const workOf = async (call) => ((await inLoop(LARGE, call)) - (await inLoop(SMALL, call))) / (LARGE - SMALL);
+  const checking = await workOf((rtm, i) => rtm.lock.withLock({ ...row(i), signal: AbortSignal.abort() }, nothing).catch(nothing));
+  const calling = await workOf((rtm, i) => rtm.lock.withLock(row(i), nothing));
+  assert.ok(calling < 1.25 * checking, `${calling} steps, of which ${checking} check the arguments`);
+});
