@@ -127,7 +127,7 @@ test(
   "releaseOfWithLock_followsTheWritesOfItsFunction",
   inMemory(async ({ advance, alice, ops }) => {
     const outcomes = watch([alice.lock.withLock(ONE, () => void watch(times(BATCH, () => write(alice, { channel: DOC.channel }))))]);
-    await advance(3000);
+    while (outcomes().includes("pending")) await advance(100);
     assert.deepEqual([outcomes(), ops().indexOf("releaseLock")], [["ok"], 1 + BATCH]);
   }),
 );

@@ -280,7 +280,7 @@ export function createLockApi(session) {
     /** @param {string} op @returns {(given: Fields) => Promise<Reply>} */
     const callOf = (op) => async (given) => {
       const fields = read(op, given);
-      return backlog.run({ op, fields }, async () => session.start(op, fields).promise);
+      return backlog.run({ op, fields }, () => session.start(op, fields).promise);
     };
     return Object.fromEntries(ops.map((op) => [op, callOf(op)]));
   }

@@ -124,8 +124,12 @@ export function createBacklog({ isCongested, owns, isInUse }) {
       // Beginning a call can run code of the app, which may have flushed the next one.
       if (!call.earlier) continue;
       remove(call);
-      if (!call.needs.signal?.aborted) call.begin();
-      else call.reject(reasonOf(call.needs.signal));
+      try {
+        if (call.needs.signal?.aborted) throw reasonOf(call.needs.signal);
+        call.begin();
+      } catch (error) {
+        call.reject(error);
+      }
     }
     setTimer();
   }
@@ -167,7 +171,7 @@ export function createBacklog({ isCongested, owns, isInUse }) {
      * Calls `start`, at once or later.
      * @template T
      * @param {Needs} needs
-     * @param {(calledAt?: number) => Promise<T>} start gets the time of the call if that has waited; must not throw
+     * @param {(calledAt?: number) => Promise<T>} start gets the time of the call if that has waited
      * @returns {Promise<T>}
      */
     run(needs, start) {
