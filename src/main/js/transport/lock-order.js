@@ -120,8 +120,11 @@ export function createLockOrder(transmit, sendPing, hurry) {
   /** The later requests for the same locks. @param {Request} request @param {Kind} kind */
   const after = (request, kind) => queuesOf(request).flatMap((queue) => queue.list(kind).filter(({ serial }) => serial > request.serial));
 
-  /** @param {Request} request @param {Kind} kind */
-  const hasBefore = (request, kind) => queuesOf(request).some((queue) => (queue.find(kind)?.serial ?? Infinity) < request.serial);
+  /** The oldest earlier request of this kind for each of its locks. @param {Request} request @param {Kind} kind */
+  const firstBefore = (request, kind) =>
+    queuesOf(request)
+      .flatMap((queue) => queue.find(kind) ?? [])
+      .filter(({ serial }) => serial < request.serial);
 
   /** The next request of this kind for each of its locks. @param {Request} request @param {Kind} kind */
   const nextAfter = (request, kind) =>
@@ -177,6 +180,14 @@ export function createLockOrder(transmit, sendPing, hurry) {
     return (earlier) => UNREPEATABLE.includes(earlier.op) || (earlier.op === op && isRefused(earlier));
   };
 
+  /** The earlier requests for its locks for which this one has to wait. @param {Request} request @param {Place} place */
+  const lockBlockersOf = (request, place) => {
+    const blocks = blockerTestOf(request, place);
+    if (blocks !== isPostponed || request.isUrgent) return before(request, isAny).filter(blocks);
+    // A batch has many such blockers, and none needs a ping or has to hurry. So the first stands for all.
+    return firstBefore(request, isPostponed);
+  };
+
   /** The latest request for which this one has to wait because of the channel's storage. @param {Request} request */
   const storageBlockerOf = (request) => {
     if (!usesStorage(request) && !FREEING.includes(request.op)) return undefined;
@@ -210,22 +221,6 @@ export function createLockOrder(transmit, sendPing, hurry) {
       (other) => other.serial < request.serial && channelKeyOf(other.fields) === channelKeyOf(request.fields) && mayBeRefused(other),
     );
 
-  /** Whether a request has to wait for earlier ones. If so, they are made to end soon. @param {Request} request @param {Place} place */
-  const mustWait = (request, place) => {
-    const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
-    if (channelBlocker) places.get(channelBlocker)?.followers.add(request);
-    const blocks = blockerTestOf(request, place);
-    // A postponed request needs no ping, so it does not matter how many of them are ahead.
-    const waitsOnlyForPostponed = !channelBlocker && blocks === isPostponed && !request.isUrgent;
-    if (waitsOnlyForPostponed) return hasBefore(request, isPostponed);
-    // The queues of its locks, which may be long, matter only once the channel's blocker has gone ahead.
-    const blockers = channelBlocker ? [channelBlocker] : before(request, isAny).filter(blocks);
-    if (!blockers.length) for (const each of before(request, isPostponed)) place.overtaken.add(each);
-    blockers.filter(mayBeQueued).forEach(pingBehind);
-    if (request.isUrgent) blockers.forEach(hurry);
-    return blockers.length > 0;
-  };
-
   /** The locks that held-back requests will free in the channel of this request. @param {Request} request */
   const keysToBeFreed = ({ fields }) => [...new Set([...(freeing.get(channelKeyOf(fields)) ?? [])].filter(isHeldBack).flatMap(lockKeysOf))];
 
@@ -247,7 +242,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
   return {
     before,
     after,
-    hasBefore,
+    firstBefore,
     nextAfter,
     reindex,
     isPostponed,
@@ -272,9 +267,16 @@ export function createLockOrder(transmit, sendPing, hurry) {
     holdsBack(request) {
       const place = places.get(request);
       if (!place) return false;
-      const isWaiting = !request.isFlushed && mustWait(request, place);
-      setFlags(request, { isHeldBack: isWaiting });
-      return isWaiting;
+      if (request.isFlushed) return (place.isHeldBack = false);
+      const channelBlocker = removalBlockerOf(request) ?? storageBlockerOf(request);
+      if (channelBlocker) places.get(channelBlocker)?.followers.add(request);
+      // The queues of its locks, which may be long, matter only once that request has gone ahead.
+      const blockers = channelBlocker ? [channelBlocker] : lockBlockersOf(request, place);
+      setFlags(request, { isHeldBack: blockers.length > 0 });
+      if (!place.isHeldBack) for (const each of before(request, isPostponed)) place.overtaken.add(each);
+      blockers.filter(mayBeQueued).forEach(pingBehind);
+      if (request.isUrgent) blockers.forEach(hurry);
+      return place.isHeldBack;
     },
 
     /** @param {Request} request */

@@ -303,7 +303,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
     postpone(request, true);
     // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
-    const waitsForTurn = errorCode === RATE_LIMITED && order.hasBefore(request, order.isPostponed);
+    const waitsForTurn = errorCode === RATE_LIMITED && order.firstBefore(request, order.isPostponed).length > 0;
     if (waitsForTurn) {
       pacing.remove(request);
       return order.holdBack(request);
@@ -450,7 +450,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       for (const request of all()) {
         const { op, sends, isAbandoned, mustArrive, fields } = request;
         const mayRepeat = !sends || IS_IDEMPOTENT.test(op) || fields.retry;
-        const followsAcquire = order.hasBefore(request, ofOp("acquireLock"));
+        const followsAcquire = order.firstBefore(request, ofOp("acquireLock")).length > 0;
         const isKept = mustArrive ? followsAcquire : mayRepeat && !isAbandoned;
         if (isKept) renumber(request, idOf(request));
         else abandon(request, "the session ended", true);
