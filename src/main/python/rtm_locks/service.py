@@ -3,8 +3,6 @@
 
 from __future__ import annotations
 
-import base64
-import hmac
 import json
 import time
 from http import HTTPStatus
@@ -14,6 +12,7 @@ from urllib.error import HTTPError
 from urllib.parse import quote, urlencode
 from urllib.request import Request, urlopen
 
+import jwt
 from django.conf import settings
 
 if TYPE_CHECKING:
@@ -42,16 +41,12 @@ def secret() -> bytes:
     return (getattr(settings, "RTM_LOCKS_SECRET", None) or "").encode().strip()
 
 
-def _encode(data: bytes) -> str:
-    return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-
 def login_token(user: AbstractBaseUser, allow: list[str], *, default_id: str = "") -> str:
     now = int(time.time())
-    name = getattr(user, "get_full_name", user.get_username)()
+    name = str(getattr(user, "get_full_name", user.get_username)() or "")
     claims = {"sub": str(user.get_username()) or default_id, "name": name, "iat": now, "exp": now + TOKEN_SECONDS, "allow": allow}
-    content = ".".join(_encode(json.dumps(part, default=str).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
-    return f"{content}.{_encode(hmac.digest(secret(), content.encode(), 'sha256'))}"
+    token: str = jwt.encode(claims, secret().decode(), algorithm="HS256")
+    return token
 
 
 def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout_seconds: float) -> dict[str, str]:
