@@ -385,7 +385,7 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
-                <ant antfile="src/build/tasks.xml" inheritRefs="true"><target name="before-jars"/><target name="small-jars"/></ant>
+                <ant antfile="src/build/tasks.xml" inheritRefs="true"><target name="before-jars"/><target name="testing-jar"/></ant>
               </target>
             </configuration>
           </execution>
@@ -643,6 +643,57 @@
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
+          <!-- The client jar. Its Jackson has another package, so that it cannot conflict with a program's own. -->
+          <execution>
+            <id>client</id>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <finalName>rtm-locks-client</finalName>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
+              <shadedArtifactAttached>true</shadedArtifactAttached>
+              <shadedClassifierName>client</shadedClassifierName>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet><includes>com.fasterxml.jackson.core:jackson-core</includes></artifactSet>
+              <relocations>
+                <relocation>
+                  <pattern>com.fasterxml.jackson.core</pattern>
+                  <shadedPattern>io.rtmlocks.client.shaded.jackson</shadedPattern>
+                </relocation>
+              </relocations>
+              <filters>
+                <filter>
+                  <artifact>io.rtmlocks:rtm-locks</artifact>
+                  <includes>
+                    <include>io/rtmlocks/client/**</include>
+                    <include>io/rtmlocks/support/time/BootClock.*</include>
+                    <include>META-INF/maven/io.rtmlocks/rtm-locks-client/pom.xml</include>
+                    <include>META-INF/licenses/jackson-core/**</include>
+                    <include>META-INF/libraries/jackson-core/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>com.fasterxml.jackson.core:jackson-core</artifact>
+                  <includes>com/**</includes>
+                </filter>
+              </filters>
+              <transformers>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                  <manifestEntries>
+                    <Automatic-Module-Name>io.rtmlocks.client</Automatic-Module-Name>
+                    <Implementation-Version>${project.version}</Implementation-Version>
+                  </manifestEntries>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                  <file>LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/README.md</resource>
+                  <file>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-client/README.md</file>
+                </transformer>
+              </transformers>
+            </configuration>
+          </execution>
           <execution>
             <goals><goal>shade</goal></goals>
             <configuration>

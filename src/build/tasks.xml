@@ -87,33 +87,25 @@
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone and Javadoc."/>
   </target>
 
-  <!-- The Java client, and the in-memory service for tests of Java programs. -->
+  <!-- The Java client, and the in-memory service for tests of Java programs. The shade plugin in pom.xml builds the client jar. -->
   <property name="client.files" value="io/rtmlocks/client/,io/rtmlocks/support/time/BootClock.*"/>
   <property name="testing.files"
             value="io/rtmlocks/auth/Right*,io/rtmlocks/auth/LocksMax.*,io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/wire/"/>
   <property name="jar.time" value="1980-02-01T00:00:00"/>
 
-  <target name="small-jars">
-    <small-jar name="client"/>
-    <small-jar name="testing"/>
+  <target name="testing-jar">
+    <property name="descriptors" value="META-INF/maven/io.rtmlocks/rtm-locks-testing"/>
+    <jar destfile="target/rtm-locks-testing.jar" modificationtime="${jar.time}">
+      <manifest>
+        <attribute name="Automatic-Module-Name" value="io.rtmlocks.testing"/>
+        <attribute name="Implementation-Version" value="${project.version}"/>
+      </manifest>
+      <metainf file="LICENSE"/>
+      <metainf file="${project.build.outputDirectory}/${descriptors}/README.md"/>
+      <fileset dir="${project.build.outputDirectory}" includes="${testing.files},${descriptors}/pom.xml"/>
+    </jar>
+    <attachartifact file="target/rtm-locks-testing.jar" classifier="testing" type="jar"/>
   </target>
-
-  <macrodef name="small-jar">
-    <attribute name="name"/>
-    <attribute name="descriptors" default="META-INF/maven/io.rtmlocks/rtm-locks-@{name}"/>
-    <sequential>
-      <jar destfile="target/rtm-locks-@{name}.jar" modificationtime="${jar.time}">
-        <manifest>
-          <attribute name="Automatic-Module-Name" value="io.rtmlocks.@{name}"/>
-          <attribute name="Implementation-Version" value="${project.version}"/>
-        </manifest>
-        <metainf file="LICENSE"/>
-        <metainf file="${project.build.outputDirectory}/@{descriptors}/README.md"/>
-        <fileset dir="${project.build.outputDirectory}" includes="${@{name}.files},@{descriptors}/pom.xml"/>
-      </jar>
-      <attachartifact file="target/rtm-locks-@{name}.jar" classifier="@{name}" type="jar"/>
-    </sequential>
-  </macrodef>
 
   <!-- Maven writes no bill of materials when it is offline. -->
   <property name="sbom" location="${project.build.directory}/rtm-locks-sbom.json"/>

@@ -1,14 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonParser.NumberType;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +27,16 @@ import org.jspecify.annotations.Nullable;
  *     null
  */
 public record Frame(Map<String, Object> fields) {
-    static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
+    /**
+     * Field names are not cached, because users choose the keys of storage. Buffers are not kept in thread-locals, where they would
+     * outlive the client on the application's threads.
+     */
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .recyclerPool(JsonRecyclerPools.newBoundedPool(4))
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(64).build())
+            .build();
 
     /** Returns a string field, or an empty string if it is missing. */
     public String text(String name) {
@@ -71,193 +88,81 @@ public record Frame(Map<String, Object> fields) {
 
     /** @throws IllegalArgumentException if the text is not a JSON object */
     static Frame parse(String text) {
-        if (new Parser(text).parse() instanceof Map<?, ?> object) {
-            return of(object);
+        try (JsonParser in = JSON.createParser(text)) {
+            if (in.nextToken() == JsonToken.START_OBJECT) {
+                Frame frame = of(read(in));
+                if (in.nextToken() == null) {
+                    return frame;
+                }
+            }
+            throw new IllegalArgumentException("a text that is not one JSON object");
+        } catch (IOException e) {
+            throw new IllegalArgumentException("invalid JSON: " + e.getMessage(), e);
         }
-        throw new IllegalArgumentException("not a JSON object");
+    }
+
+    /** Reads the value that begins with the current token. A field that is {@code null} counts as missing. */
+    private static @Nullable Object read(JsonParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, Object> object = new LinkedHashMap<>();
+                for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+                    in.nextToken();
+                    Object value = read(in);
+                    if (value != null) {
+                        object.put(name, value);
+                    }
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                List<@Nullable Object> items = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    items.add(read(in));
+                }
+                yield items;
+            }
+            case VALUE_STRING -> in.getText();
+            case VALUE_NUMBER_INT ->
+                in.getNumberType() == NumberType.BIG_INTEGER
+                        ? (Object) in.getDoubleValue()
+                        : (Object) in.getLongValue();
+            case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
+            case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+            default -> null;
+        };
     }
 
     /** Writes a frame's fields, or a single value, as JSON. It supports strings, numbers, booleans, collections and maps. */
     static String write(Object value) {
+        // Only the generator for bytes escapes surrogates, and an unpaired one cannot be sent in any other way.
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator out = JSON.createGenerator(bytes)) {
+            write(out, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    private static void write(JsonGenerator out, Object value) throws IOException {
         if (value instanceof Map<?, ?> object) {
-            return object.entrySet().stream()
-                    .map(field -> quoted(String.valueOf(field.getKey())) + ':' + write(field.getValue()))
-                    .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (value instanceof Collection<?> items) {
-            return items.stream().map(Frame::write).collect(Collectors.joining(",", "[", "]"));
-        }
-        return value instanceof Number || value instanceof Boolean ? value.toString() : quoted(value.toString());
-    }
-
-    private static String quoted(String text) {
-        StringBuilder out = new StringBuilder("\"");
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c < ' ' || Character.isSurrogate(c)) {
-                // Surrogates are escaped because an unpaired one cannot be encoded in UTF-8.
-                out.append("\\u").append(HexFormat.of().toHexDigits(c));
-            } else {
-                out.append(c);
+            out.writeStartObject();
+            for (Map.Entry<?, ?> field : object.entrySet()) {
+                out.writeFieldName(String.valueOf(field.getKey()));
+                write(out, field.getValue());
             }
-        }
-        return out.append('"').toString();
-    }
-
-    /** Reads JSON (RFC 8259), as far as the protocol needs it: a field that is {@code null} counts as missing. */
-    private static final class Parser {
-        private static final int DEPTH_MAX = 64;
-        private static final int LONG_DIGITS_MAX = 18;
-
-        private final String text;
-        private int position;
-
-        Parser(String text) {
-            this.text = text;
-        }
-
-        /** Returns a map, a list, a text, a {@code Long}, a {@code Double}, a {@code Boolean} or null. */
-        @Nullable
-        Object parse() {
-            Object value = value(0);
-            skipSpace();
-            if (position < text.length()) {
-                throw unexpected();
+            out.writeEndObject();
+        } else if (value instanceof Collection<?> items) {
+            out.writeStartArray();
+            for (Object item : items) {
+                write(out, item);
             }
-            return value;
-        }
-
-        private @Nullable Object value(int depth) {
-            if (depth > DEPTH_MAX) {
-                throw new IllegalArgumentException("more than " + DEPTH_MAX + " levels");
-            }
-            skipSpace();
-            return switch (peek()) {
-                case '{' -> object(depth);
-                case '[' -> array(depth);
-                case '"' -> string();
-                case 't' -> literal("true", true);
-                case 'f' -> literal("false", false);
-                case 'n' -> literal("null", null);
-                default -> number();
-            };
-        }
-
-        private Map<String, Object> object(int depth) {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            position++;
-            for (boolean isFirst = true; !isEnd('}', isFirst); isFirst = false) {
-                skipSpace();
-                String name = string();
-                skipSpace();
-                expect(':');
-                Object value = value(depth + 1);
-                if (value != null) {
-                    fields.put(name, value);
-                }
-            }
-            return fields;
-        }
-
-        private List<@Nullable Object> array(int depth) {
-            List<@Nullable Object> items = new ArrayList<>();
-            position++;
-            while (!isEnd(']', items.isEmpty())) {
-                items.add(value(depth + 1));
-            }
-            return items;
-        }
-
-        /** Reads the end of an object or array, or the comma before the next item. */
-        private boolean isEnd(char end, boolean isFirst) {
-            skipSpace();
-            if (peek() == end) {
-                position++;
-                return true;
-            }
-            if (!isFirst) {
-                expect(',');
-            }
-            return false;
-        }
-
-        private String string() {
-            expect('"');
-            StringBuilder value = new StringBuilder();
-            while (peek() != '"') {
-                char c = text.charAt(position++);
-                value.append(c == '\\' ? escape() : c);
-            }
-            position++;
-            return value.toString();
-        }
-
-        private char escape() {
-            char c = peek();
-            position++;
-            return switch (c) {
-                case '"', '\\', '/' -> c;
-                case 'b' -> '\b';
-                case 'f' -> '\f';
-                case 'n' -> '\n';
-                case 'r' -> '\r';
-                case 't' -> '\t';
-                case 'u' -> {
-                    position += 4;
-                    if (position > text.length()) {
-                        throw unexpected();
-                    }
-                    yield (char) Integer.parseInt(text, position - 4, position, 16);
-                }
-                default -> throw unexpected();
-            };
-        }
-
-        private @Nullable Object literal(String name, @Nullable Object value) {
-            if (!text.startsWith(name, position)) {
-                throw unexpected();
-            }
-            position += name.length();
-            return value;
-        }
-
-        private Number number() {
-            Matcher number = NUMBER.matcher(text).region(position, text.length());
-            if (!number.lookingAt()) {
-                throw unexpected();
-            }
-            position = number.end();
-            boolean isInteger = number.group(1) == null && number.group(2) == null;
-            return isInteger && number.group().length() <= LONG_DIGITS_MAX
-                    ? (Number) Long.valueOf(number.group())
-                    : (Number) Double.valueOf(number.group());
-        }
-
-        private void skipSpace() {
-            while (position < text.length() && " \t\r\n".indexOf(text.charAt(position)) >= 0) {
-                position++;
-            }
-        }
-
-        /** The next character. */
-        private char peek() {
-            if (position >= text.length()) {
-                throw unexpected();
-            }
-            return text.charAt(position);
-        }
-
-        private void expect(char c) {
-            if (peek() != c) {
-                throw unexpected();
-            }
-            position++;
-        }
-
-        private IllegalArgumentException unexpected() {
-            return new IllegalArgumentException("not JSON at position " + position);
+            out.writeEndArray();
+        } else if (value instanceof Number || value instanceof Boolean) {
+            out.writeRawValue(value.toString());
+        } else {
+            out.writeString(value.toString());
         }
     }
 }

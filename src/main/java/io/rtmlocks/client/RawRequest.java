@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class RawRequest {
     private static final int DEPTH_MAX = 8;
     private static final int FIELD_NAME_LENGTH_MAX = 128;
     private static final int NUMBER_LENGTH_MAX = 32;
+    private static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
     private static final int WARNINGS_MAX = 100;
     private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
@@ -189,7 +191,7 @@ final class RawRequest {
 
     /** Parses a number. Returns a {@code Long} or a {@code BigInteger} if the service would treat it as an integer. */
     private Number numberOf(String name, String text) {
-        if (text.length() > NUMBER_LENGTH_MAX || !Frame.NUMBER.matcher(text).matches()) {
+        if (text.length() > NUMBER_LENGTH_MAX || !NUMBER.matcher(text).matches()) {
             throw refusal("'" + name + "' must be a finite number of at most " + NUMBER_LENGTH_MAX + " characters");
         }
         BigDecimal number = new BigDecimal(text);

@@ -29,7 +29,7 @@ class FrameTest {
         assertThat(Frame.parse("{\"a\":null,\"b\":[null]}").fields())
                 .isEqualTo(Map.of("b", Arrays.asList((Object) null)));
         assertThat(Frame.parse("{\"v\":\"\\u00fc\\/\"}").text("v")).isEqualTo("ü/");
-        assertThat(Frame.write(Map.of("v", "\ud83d"))).isEqualTo("{\"v\":\"\\ud83d\"}");
+        assertThat(Frame.write(Map.of("v", "\ud83d"))).isEqualTo("{\"v\":\"\\uD83D\"}");
     }
 
     @ParameterizedTest
@@ -71,6 +71,6 @@ class FrameTest {
     void deepText_isRefused() {
         assertThatThrownBy(() -> Frame.parse("{\"v\":" + "[".repeat(100_000)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("levels");
+                .hasMessageContaining("nesting depth");
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -114,6 +115,30 @@ class JarIT {
     void jar_containsNoUnusedLibrary(String prefix) throws Exception {
         try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
             assertThat(jar.stream().map(entry -> entry.getName())).noneMatch(name -> name.startsWith(prefix));
+        }
+    }
+
+    @Test
+    void clientJar_acquiresALockAsTheOnlyModule() throws Exception {
+        Path program = Files.writeString(directory.resolve("Modular.java"), """
+                import io.rtmlocks.client.*;
+                class Modular {
+                    public static void main(String... args) throws Exception {
+                        try (LocksClient client = LocksClient.connect(args[0], "alice", null)) {
+                            System.out.println("granted " + client.acquire("room", "seat", AcquireOptions.CREATE).lockName());
+                        }
+                    }
+                }
+                """);
+        try (RunningNode node = RunningNode.with()) {
+            String output = Programs.run(
+                    PackagedJar.JAVA,
+                    "--module-path=target/rtm-locks-client.jar",
+                    "--add-modules=io.rtmlocks.client",
+                    program.toString(),
+                    "ws://127.0.0.1:" + node.port());
+
+            assertThat(output).contains("granted seat");
         }
     }
 

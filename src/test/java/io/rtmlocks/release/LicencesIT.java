@@ -79,6 +79,15 @@ class LicencesIT {
         }
     }
 
+    @Test
+    void clientJar_hasTheLegalFilesOfItsJackson() throws IOException {
+        try (ZipFile client = new ZipFile("target/rtm-locks-client.jar")) {
+            assertThat(filesUnder("META-INF/licenses/jackson-core/").map(ZipEntry::getName))
+                    .isNotEmpty()
+                    .allMatch(name -> client.getEntry(name) != null, "is in the client jar");
+        }
+    }
+
     /** The jars on the class path of this test whose classes are also in the packaged jar. */
     private List<Path> libraries() throws IOException {
         List<Path> libraries = new ArrayList<>();

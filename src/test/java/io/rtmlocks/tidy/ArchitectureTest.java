@@ -301,10 +301,14 @@ class ArchitectureTest {
                 .resideInAnyPackage(ROOT_PACKAGE + ".client", ROOT_PACKAGE + ".client.concurrent")
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
-                                "java..", "javax.net.ssl", withSubpackages("client"), "org.jspecify.annotations")
+                                "java..",
+                                "javax.net.ssl",
+                                "com.fasterxml.jackson.core..",
+                                withSubpackages("client"),
+                                "org.jspecify.annotations")
                         .or(type(BootClock.class)))
                 .because(
-                        "programs use the client without the service and its libraries; tasks.xml lists what is in the jar")
+                        "programs use the client without the service and its libraries; pom.xml lists what is in the jar")
                 .check(MAIN);
         classes()
                 .that()
