@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * TURNS      | its turn has come for all its locks   | ACQUIRING  | acquireLock
  * ACQUIRING  | granted, with enough validity left    | DONE       | the caller gets the grants
  * ACQUIRING  | granted, but the reply may be stale   | PROVING    | getLock, to confirm the grant
- * ACQUIRING  | granted in another mode               | DONE       | releaseLock, the call fails
+ * ACQUIRING  | granted in another mode, or in none   | DONE       | releaseLock, the call fails
  * PROVING    | the shard has replied                 | DONE       | the caller gets the grants
  * ACQUIRING  | dropped from the queue while offline  | ACQUIRING  | acquireLock
  * ACQUIRING  | the caller starts or ends a take-over | ACQUIRING  | changeWait
- * ACQUIRING  | the service cannot change the wait    | ACQUIRING  | cancelAcquire, then acquireLock
+ * ACQUIRING  | the service has no wait to change     | ACQUIRING  | cancelAcquire, then acquireLock
  * ACQUIRING  | a list is part of a deadlock, and     | TURNS      | cancelAcquire; it requeues behind them
  *            |   calls of this client are behind it  |            |
  * ACQUIRING  | refused                               | DONE       | the call fails
@@ -55,6 +55,10 @@ final class AcquireCall {
 
     /** After a call's timeout, how long to wait for the service's final answer, in addition to two round trips. */
     private static final long REPLY_MILLIS = 1_000;
+
+    /** A node that does not state the mode of a grant does not say when it ends either. */
+    private static final String NODE_TOO_OLD =
+            "this node is too old for this client: upgrade the service to 1.4.0 or later";
 
     private final SessionLocks locks;
     private final Scheduler scheduler;
@@ -173,7 +177,7 @@ final class AcquireCall {
 
     /**
      * Whether this call would create the removed lock again for any number of holders. A shared call counts even if no limit is stated,
-     * because an earlier release does not state it.
+     * because release 1.4.0 does not state it.
      */
     boolean mayLiftLimit(LocksException removal) {
         return options.createsWithoutLimit()
@@ -288,7 +292,9 @@ final class AcquireCall {
         String mode = reply.text("mode");
         if (locks.isClosed()) {
             abort(LocksException.closed());
-        } else if (!mode.isEmpty() && !mode.equals(options.mode())) {
+        } else if (mode.isEmpty()) {
+            abort(LocksException.invalid("acquireLock", LocksException.FAILED, NODE_TOO_OLD));
+        } else if (!mode.equals(options.mode())) {
             String reason = "the service granted the lock in the mode " + mode + ", not " + options.mode();
             abort(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "OTHER_MODE"));
         } else if (isProven && !isRough) {

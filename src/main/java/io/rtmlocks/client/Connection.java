@@ -32,10 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     private static final int DONE = 1000;
 
-    /**
-     * The close code with which the client keeps its session for a reconnect. A node of an earlier release would end the session and
-     * release its locks after code 1000 or 1001.
-     */
+    /** The close code with which the client keeps its session for a reconnect. */
     private static final int COMES_BACK = 4000;
 
     /** The close code that ends the session without a logout. Proxies never use it, so the node knows that the client has left. */

@@ -80,7 +80,7 @@ public final class Grant implements AutoCloseable {
 
     /**
      * Returns the time until the grant ends even if the connection stays healthy, because of a maximum hold time or a take-over. The result
-     * is empty if there is no such end, or if the nodes run an earlier release that does not report it.
+     * is empty if there is no such end.
      */
     public Optional<Duration> endsIn() {
         return validity.endsIn();

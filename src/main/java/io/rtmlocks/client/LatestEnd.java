@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * gets a cached reply, with the original times. An event has no request to count from, so it yields only an estimate, which is stored
  * separately.
  *
- * <p>No end is reported until a reply has included the field {@code mode}. Nodes of earlier releases omit that field, and they do not
- * report when an end is postponed.
- *
  * <p>Only the event loop changes this object, but any thread may read it.
  */
 final class LatestEnd {
@@ -41,7 +38,6 @@ final class LatestEnd {
     /** For each unanswered renewal, the end that it would set. */
     private final Map<Requests.Request, Long> renewalEnds = new HashMap<>();
 
-    private boolean isStated;
     private boolean isRough;
     private boolean isDeadline;
     private long provenMillis = NONE;
@@ -69,7 +65,7 @@ final class LatestEnd {
         for (long renewalEnd : renewalEnds.values()) {
             millis = Math.min(millis, renewalEnd);
         }
-        return isStated ? millis : NONE;
+        return millis;
     }
 
     /** Whether the end is a fixed deadline, because the lock is not renewable. */
@@ -84,7 +80,7 @@ final class LatestEnd {
 
     /** Whether the latest reply or event left the end so uncertain that a query would improve it. */
     synchronized boolean isRough() {
-        return isStated && isRough;
+        return isRough;
     }
 
     /**
@@ -97,22 +93,14 @@ final class LatestEnd {
         if (renewalEnd != null) {
             provenMillis = Math.min(provenMillis, renewalEnd);
         }
-        if (reply.text("mode").isEmpty()) {
-            isRough = true;
-        } else {
-            isStated = true;
-            isDeadline = Boolean.FALSE.equals(grant.fields().get("renewable"));
-            onReply(grant, request.sentMillis() + Validity.surely(reply.number("waitedMs")), request.sendNumber());
-        }
+        isDeadline = Boolean.FALSE.equals(grant.fields().get("renewable"));
+        onReply(grant, request.sentMillis() + Validity.surely(reply.number("waitedMs")), request.sendNumber());
         sendsAtReply = requests.sendCount();
     }
 
     /** Updates the end from an entry of a login reply's {@code held} list. A login reply is never cached, so it is up to date. */
     synchronized void onResumed(Frame grant, long sentMillis) {
-        if (!grant.text("mode").isEmpty()) {
-            isStated = true;
-            onReply(grant, sentMillis, Long.MAX_VALUE);
-        }
+        onReply(grant, sentMillis, Long.MAX_VALUE);
     }
 
     /**

@@ -243,9 +243,6 @@ public final class LocksClient implements AutoCloseable {
      * Turns this client's pending acquire call into a {@linkplain AcquireOptions#takeOver take-over}. The grant is still returned by that
      * call. Promoting it again replaces the notice and the reason, but never extends the notice.
      *
-     * <p>Nodes of an earlier release cannot change a pending call. With such nodes, the call leaves the queue and sends a new request, and
-     * it fails if that request is refused.
-     *
      * @throws LocksException if the service refuses, in which case the call keeps its place in the queue. The detail is {@code NOT_WAITING}
      *     if no call is waiting for the lock, and {@code OTHER_MODE} if the call is waiting in shared mode or for several locks
      */

@@ -32,7 +32,6 @@ public final class LocksException extends RuntimeException {
     private final int code;
     private final String detail;
     private final boolean isRetryable;
-    private boolean isUnknownOperation;
     private long retryAfterMillis;
     private boolean isModerated;
     private int removedMaxHolders;
@@ -101,7 +100,6 @@ public final class LocksException extends RuntimeException {
                 reply.text("reason"),
                 reply.object("detail").text("cause"),
                 reply.flag("retryable"));
-        refusal.isUnknownOperation = reply.text("operation").equals("RTMOperation");
         refusal.retryAfterMillis = reply.number("retryAfterMs");
         refusal.droppedBy = reply.object("detail").text("droppedBy");
         refusal.dropReason = reply.object("detail").text("reason");
@@ -174,16 +172,6 @@ public final class LocksException extends RuntimeException {
     /** For how long the service asks the client to wait, 0 if it does not say. */
     long retryAfterMillis() {
         return retryAfterMillis;
-    }
-
-    /** Whether the node has an earlier release, which lacks the operation. */
-    boolean isUnknownOperation() {
-        return isUnknownOperation;
-    }
-
-    /** Whether the request uses a feature that is unavailable until all nodes have been upgraded. */
-    boolean isUpgrading() {
-        return detail.equals("UPGRADING");
     }
 
     /** Whether the request referred to a pending acquire that is not in the service's queue. */

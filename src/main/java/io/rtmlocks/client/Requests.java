@@ -207,9 +207,6 @@ final class Requests {
     /** After a request has been refused as unavailable (-14009) this many times in a row, the client tries the next node. */
     private static final int UNAVAILABLE_REPLIES_MAX = 3;
 
-    /** A cluster with nodes of 0.3.0 refuses this field of {@code setLock}. The request is then sent again without it. */
-    private static final String DROPPED_DURING_UPGRADE = "temporary";
-
     /** The cap on the measured round-trip time. A longer round trip indicates a stall, and does not predict the next one. */
     private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
 
@@ -411,7 +408,7 @@ final class Requests {
         if (pace != null && (refusal == null || !refusal.isRateLimited())) {
             pace.onReply();
         }
-        if (refusal != null && refusal.isUndecided() && request.isRetried && !hasFallback(request, refusal)) {
+        if (refusal != null && refusal.isUndecided() && request.isRetried) {
             onUndecided(request, refusal, pace);
             return;
         }
@@ -444,14 +441,6 @@ final class Requests {
         }
     }
 
-    /**
-     * Whether to fail a request that was refused because of a rolling upgrade, instead of retrying until the upgrade is over. That applies
-     * to {@code changeWait}, whose caller can cancel the wait and send a new acquire instead.
-     */
-    private static boolean hasFallback(Request request, LocksException refusal) {
-        return refusal.isUpgrading() && request.operation.equals("changeWait");
-    }
-
     private void onUndecided(Request request, LocksException refusal, @Nullable RequestPace pace) {
         request.isInFlight = false;
         request.undecided = refusal;
@@ -470,9 +459,6 @@ final class Requests {
         if (pace != null && refusal.isRateLimited() && !hasOwnTimer) {
             pace.onRefused(request);
             return;
-        }
-        if (refusal.isUpgrading() && request.frame.keySet().remove(DROPPED_DURING_UPGRADE)) {
-            request.text = Frame.write(request.frame);
         }
         scheduler.loop().schedule(backoffMillis(refusal), () -> transmit(request));
         boolean isUnreachable =

@@ -247,7 +247,6 @@ final class SessionLocks {
     void onLogin(Frame reply, long sentMillis) {
         heartbeatMillis = reply.number("heartbeatMs");
         heartbeatReplies.clear();
-        waitChanges.onLogin();
         acknowledgedMillis = sentMillis;
         checkValidities();
         if (reply.flag("resumed")) {

@@ -6,21 +6,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Sends the {@code changeWait} requests of a session, one at a time, so that a retry cannot undo a later change. A node of an earlier
- * release counts this operation as a malformed frame, so after one such refusal no more are sent on that connection. Confined to the event
+ * Sends the {@code changeWait} requests of a session, one at a time, so that a retry cannot undo a later change. Confined to the event
  * loop.
  */
 final class WaitChanges {
     private final Requests requests;
     private CompletableFuture<?> latest = CompletableFuture.completedFuture(null);
-    private boolean isUnknownToNode;
 
     WaitChanges(Requests requests) {
         this.requests = requests;
-    }
-
-    void onLogin() {
-        isUnknownToNode = false;
     }
 
     /** Starts a change when the earlier ones have ended. */
@@ -30,17 +24,13 @@ final class WaitChanges {
         return result;
     }
 
-    /** Completes with whether the service has changed the wait: false if it has no such wait, or cannot change waits. */
+    /** Completes with whether the service has changed the wait: false if it has no such wait. */
     CompletableFuture<Boolean> send(Map<String, Object> fields) {
-        if (isUnknownToNode) {
-            return CompletableFuture.completedFuture(false);
-        }
         return requests.startWithPriority("changeWait", fields).handle((reply, failure) -> {
             if (!(failure instanceof LocksException refusal)) {
                 return true;
             }
-            isUnknownToNode = refusal.isUnknownOperation();
-            if (isUnknownToNode || refusal.isUpgrading() || refusal.isWithoutWait()) {
+            if (refusal.isWithoutWait()) {
                 return false;
             }
             throw refusal;

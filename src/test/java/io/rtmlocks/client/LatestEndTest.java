@@ -281,15 +281,4 @@ class LatestEndTest {
         node.heartbeat(1, 0, true);
         node.expect("releaseLock");
     }
-
-    /** It would not say when the end moves later. */
-    @Test
-    void nodeOfAnEarlierRelease_statesNoEnd() {
-        Grant grant = node.acquire(client, 7, 30);
-        node.say(notice(3_000));
-        node.expectNothing();
-        renew(grant, 3);
-        assertThat(grant.validFor()).hasMillis(29_400);
-        assertThat(grant.endsIn()).isEmpty();
-    }
 }

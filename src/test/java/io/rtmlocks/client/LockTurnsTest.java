@@ -301,14 +301,17 @@ class LockTurnsTest {
     }
 
     @Test
-    void longerTtl_isAlsoSetDuringAnUpgrade() {
-        node.acquire(client, 7, 30).renewAsync(AcquireOptions.EXISTING.ttl(Duration.ofMinutes(1)));
-        JsonObject refused = node.expect("setLock");
-        node.refuse(refused, -14009, "UPGRADING");
-        node.loop.advance(750);
+    void grantOfANodeThatStatesNoMode_isReleased_andTheCallAsksForAnUpgrade() {
+        CompletableFuture<Grant> grant = acquire();
+        Long id = node.expect("acquireLock").getLong("id");
+        node.say(JsonObject.of("id", id, "errorCode", 0, "fencingToken", 7, "ttl", 30));
 
-        assertThat(refused.remove("temporary")).isEqualTo(true);
-        assertThat(node.expect("setLock")).isEqualTo(refused);
+        assertThat(node.expect("releaseLock").getLong("fencingToken")).isEqualTo(7);
+        assertThatThrownBy(grant::join)
+                .hasMessageContaining("upgrade the service to 1.4.0")
+                .cause()
+                .isInstanceOfSatisfying(
+                        LocksException.class, e -> assertThat(e.isRetryable()).isFalse());
     }
 
     @Test

@@ -143,6 +143,7 @@ class OwnersAndWaitersTest {
                 .put("revokedBy", "bob");
         node.say(ending.copy().put("reason", "print"));
         node.grant(node.expect("acquireLock"), 7, 30);
+        node.reply(node.expect("getLock"), Map.of("locks", List.of(ending)));
 
         Revocation byBob = new Revocation("bob", "print");
         assertThat(events)

@@ -152,10 +152,11 @@ final class ScriptedNode implements Transport {
     }
 
     void reply(JsonObject request, Map<String, Object> fields) {
-        say(new JsonObject()
-                .put("id", request.getLong("id"))
-                .put("errorCode", 0)
-                .mergeIn(new JsonObject(fields)));
+        JsonObject reply = JsonObject.of("id", request.getLong("id"), "errorCode", 0);
+        if (request.getString("op").equals("acquireLock")) {
+            reply.put("mode", request.getString("mode", "exclusive"));
+        }
+        say(reply.mergeIn(new JsonObject(fields)));
     }
 
     void refuse(JsonObject request, int code) {

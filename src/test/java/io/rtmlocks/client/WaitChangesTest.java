@@ -102,25 +102,19 @@ class WaitChangesTest {
     }
 
     @Test
-    void nodeOfAnEarlierRelease_getsANewWait_andNoSecondUnknownFrame() {
+    void waitThatTheServiceDoesNotKnow_isReplaced() {
         CompletableFuture<Void> promoted = promote("l");
-        node.reply(node.expect("changeWait"), Map.of("errorCode", -10014, "operation", "RTMOperation"));
+        node.refuse(node.expect("changeWait"), -14007, "NOT_WAITING");
         JsonObject takeOver = expectNewWait(wait);
         assertThat(takeOver.getJsonObject("takeOver")).isEqualTo(TERMS);
         assertThat(promoted).isCompleted();
 
         client.demoteWaitAsync("c", "l");
+        node.refuse(node.expect("changeWait"), -14007, "NOT_WAITING");
         JsonObject plain = expectNewWait(takeOver);
         assertThat(plain.containsKey("takeOver")).isFalse();
         node.grant(plain, 7, 30);
         assertThat(call).isCompleted();
-    }
-
-    @Test
-    void serviceInAnUpgrade_getsANewWait() {
-        promote("l");
-        node.refuse(node.expect("changeWait"), -14009, "UPGRADING");
-        assertThat(expectNewWait(wait).getJsonObject("takeOver")).isEqualTo(TERMS);
     }
 
     @Test

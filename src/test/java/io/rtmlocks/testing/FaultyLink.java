@@ -188,7 +188,7 @@ final class FaultyLink implements Transport {
                 return;
             }
             if (fails && !passedIds.contains(id) && random.nextBoolean()) {
-                onText(failure(id, -14009, request.getString("op").equals("changeWait") ? "UPGRADING" : ""));
+                onText(failure(id, -14009, ""));
                 return;
             }
             if (forgetsSession && request.remove("resumeToken") != null) {
