@@ -170,7 +170,7 @@ function drainText({ stoppable, whyNeeded, leads, connections }) {
   return leads + connections > 0 ? "draining: still handing over shards and clients" : "drained: safe to stop";
 }
 
-/** The text and CSS class for a node's state. Nodes of earlier releases do not report `problems`. */
+/** The text and CSS class for a node's state. A node that does not answer has no `problems`. */
 function nodeState(node) {
   const { answers, ready, status, why, problems: all = [], leaving, shards = [], complete } = node;
   if (leaving && !complete) return ["leaving", "away"];

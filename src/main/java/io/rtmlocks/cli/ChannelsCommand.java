@@ -33,29 +33,12 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
     }
 
     /** The options that select channels. */
-    static final class Filter {
-        @Option(names = "--contains", paramLabel = "TEXT", description = "Only channels whose name contains this text.")
-        private @Nullable String contains;
-
-        @Option(
-                names = "--match",
-                paramLabel = "PATTERN",
-                description =
-                        "Only channels with this name, in which * stands for any text." + PruneOptions.ESCAPES_HELP)
-        private @Nullable String pattern;
-
+    static final class Filter extends ListFilter {
         @Option(
                 names = "--written-by",
                 paramLabel = "USER",
                 description = "Only channels whose storage has a value from this user.")
         private @Nullable String author;
-
-        @Option(
-                names = "--unused-for",
-                paramLabel = "TIME",
-                converter = PruneOptions.SecondsConverter.class,
-                description = "Only channels that are known not to have been used for this long.")
-        private @Nullable Long unusedSeconds;
 
         @Option(
                 names = "--min-bytes",
@@ -64,20 +47,8 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
                 description = "Only channels whose locks and storage take at least this much memory.")
         private @Nullable Integer bytesMin;
 
-        @Option(
-                names = "--most",
-                paramLabel = "N",
-                defaultValue = "10000",
-                converter = LocksCommand.PositiveIntegerConverter.class,
-                description = "The maximum number of channels. Default: ${DEFAULT-VALUE}")
-        private int limit;
-
         private String query() {
-            return parameter("contains", contains)
-                    + parameter("match", pattern)
-                    + parameter("writtenBy", author)
-                    + parameter("unusedForSeconds", unusedSeconds)
-                    + parameter("minBytes", bytesMin);
+            return parameter("writtenBy", author) + parameter("minBytes", bytesMin);
         }
     }
 
@@ -110,7 +81,7 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
             @Mixin Filter filter,
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
-        JsonObject listing = admin.getAll("channels", filter.query(), filter.limit);
+        JsonObject listing = filter.read(admin, "channels", filter.query());
         List<String> heads = List.of("CHANNEL", "TYPE", "LOCKS", "HELD", "WAITING", "KEYS", "BYTES", "LAST USED");
         admin.printList(listing, "channels", json, "No matching channels.", heads, ChannelsCommand::row);
     }

@@ -34,6 +34,9 @@ import picocli.CommandLine.TypeConversionException;
 final class LocksCommand extends ConsoleCommand implements Runnable {
     private static final String CREATOR_HELP =
             "Only the permanent locks that this user has created, or made permanent with setLock.";
+    private static final String FILTER_HELP =
+            "--match takes CHANNEL/LOCK. --contains searches a lock's channel, name and owner, and the user who has"
+                    + " leased it. A lock is used when it is set, owned or waited for.";
 
     @Override
     public void run() {
@@ -51,7 +54,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
     }
 
     /** The options that select locks. */
-    static final class Filter {
+    static final class Filter extends ListFilter {
         @Option(names = "--channel", paramLabel = "CHANNEL", description = "Only the locks of this channel.")
         private @Nullable String channel;
 
@@ -59,55 +62,23 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         private boolean stream;
 
         @Option(
-                names = "--contains",
-                paramLabel = "TEXT",
-                description =
-                        "Only locks whose channel, name or owner contains this text, or the user who has leased them.")
-        private @Nullable String contains;
-
-        @Option(
                 names = "--find",
                 paramLabel = "TEXT",
                 description = "Like --contains, but ignores letter case, and also matches CHANNEL/LOCK and waiters.")
         private @Nullable String find;
 
-        @Option(
-                names = "--match",
-                paramLabel = "PATTERN",
-                description = "Only locks with this CHANNEL/LOCK, in which * stands for any text."
-                        + PruneOptions.ESCAPES_HELP)
-        private @Nullable String pattern;
-
         @Option(names = "--created-by", paramLabel = "USER", description = CREATOR_HELP)
         private @Nullable String creator;
 
-        @Option(
-                names = "--unused-for",
-                paramLabel = "TIME",
-                converter = PruneOptions.SecondsConverter.class,
-                description = "Only locks that are known not to have been set, owned or waited for in this time.")
-        private @Nullable Long unusedSeconds;
-
         @Option(names = "--held", description = "Only locks that have an owner.")
         private boolean heldOnly;
-
-        @Option(
-                names = "--most",
-                paramLabel = "N",
-                defaultValue = "10000",
-                converter = PositiveIntegerConverter.class,
-                description = "The maximum number of locks. Default: ${DEFAULT-VALUE}")
-        private int limit;
 
         private String query() {
             return parameter("held", heldOnly)
                     + parameter("channel", channel)
                     + parameter("channelType", channel == null ? null : channelType(stream))
-                    + parameter("contains", contains)
                     + parameter("find", find)
-                    + parameter("match", pattern)
-                    + parameter("createdBy", creator)
-                    + parameter("unusedForSeconds", unusedSeconds);
+                    + parameter("createdBy", creator);
         }
     }
 
@@ -133,14 +104,15 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = {"Prints the locks, sorted by channel and name.", AdminApiOptions.INCOMPLETE_HELP},
+            description = {"Prints the locks, sorted by channel and name.", FILTER_HELP, AdminApiOptions.INCOMPLETE_HELP
+            },
             footer = {"", "Example: rtm-locks locks list --held --contains alice"})
     void list(
             @Mixin AdminApiOptions admin,
             @Mixin Filter filter,
             @Option(names = "--json", description = "Print one JSON object.") boolean json)
             throws FailedException, InterruptedException {
-        JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
+        JsonObject listing = filter.read(admin, "locks", filter.query());
         List<String> heads = List.of("LOCK", "OWNER", "SINCE", "WAITING", "TOKEN", "CREATED BY", "LAST USED");
         admin.printList(listing, "locks", json, "No matching locks.", heads, LocksCommand::tableRow);
     }
@@ -195,6 +167,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             description = {
                 "Prints the locks, then every lock whose owner or number of waiters has changed.",
                 "Polls the service, so if a lock changes several times between two polls, only the last state is shown.",
+                FILTER_HELP,
                 "If a shard does not answer, warns and keeps polling."
             },
             footer = {"", "Example: rtm-locks locks watch --channel nightly --json | jq .owner"})
@@ -228,7 +201,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             Gaps gaps;
             FailedException failure = null;
             try {
-                JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
+                JsonObject listing = filter.read(admin, "locks", filter.query());
                 gaps = Gaps.of(listing);
                 printChanges(previous, listing, json);
                 if (!wasTruncated && AdminApiOptions.isTruncated(listing)) {
@@ -348,7 +321,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 .put("fencingToken", fencingToken)
                 .put("reason", reason)
                 .put("revokedBy", revokedBy);
-        // Leave out the options that were not given, because a node of an earlier release refuses unknown fields.
+        // Leave out the options that were not given, because a node of 1.4.0 refuses unknown fields.
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject response = admin.post(path, body);
         String others = otherOwners(response);

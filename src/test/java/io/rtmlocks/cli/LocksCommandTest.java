@@ -102,7 +102,7 @@ class LocksCommandTest {
 
     @Test
     void shardsWithoutLeader_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
-        String reply = "{'locks':[],'complete':false,'missingShards':[3]}";
+        String reply = "{'locks':[],'complete':false,'missingShards':[3],'silentNodes':[]}";
 
         assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString().lines())
@@ -110,15 +110,16 @@ class LocksCommandTest {
                 .asString()
                 .contains("Incomplete: no answer from shard 3", "nodes list");
 
-        runAgainst(List.of(reply, reply, "{'locks':[],'complete':true}"), "locks watch --every 10ms --times 3");
+        String complete = "{'locks':[],'complete':true,'missingShards':[],'silentNodes':[]}";
+        runAgainst(List.of(reply, reply, complete), "locks watch --every 10ms --times 3");
         assertThat(err.toString().lines()).hasSize(2);
     }
 
     @Test
     void shardThatIsMissingFromTheFirstPage_makesTheWholeListIncomplete() throws IOException {
         List<String> pages = List.of(
-                "{'locks':[],'next':'x','shardsWithoutLeader':1,'complete':false,'missingShards':[3]}",
-                "{'locks':[],'shardsWithoutLeader':0,'complete':true,'missingShards':[]}");
+                "{'locks':[],'next':'x','shardsWithoutLeader':1,'complete':false,'missingShards':[3],'silentNodes':[]}",
+                "{'locks':[],'shardsWithoutLeader':0,'complete':true,'missingShards':[],'silentNodes':[]}");
 
         assertThat(runAgainst(pages, "locks list --json")).isEqualTo(ExitStatus.FAILED);
 
@@ -129,7 +130,8 @@ class LocksCommandTest {
 
     @Test
     void nodeThatCannotLocateAllReplicas_doesNotCallAnotherOneSafeToShutDown() throws IOException {
-        String nodes = "{'nodes':[{'node':'b','incarnation':'1','shards':[]}],'complete':false,'missingShards':[0,1]}";
+        String nodes =
+                "{'nodes':[{'node':'b','incarnation':'1','shards':[]}],'complete':false,'missingShards':[0,1],'silentNodes':[]}";
 
         assertThat(runAgainst(List.of(nodes, "{}"), "nodes remove b")).isEqualTo(ExitStatus.FAILED);
 

@@ -20,15 +20,13 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
 
     public static Gaps of(JsonObject body) {
         return new Gaps(
-                body.getBoolean("complete", true),
+                body.getBoolean("complete"),
                 listOf(body, "missingShards", Integer.class),
                 listOf(body, "silentNodes", String.class));
     }
 
     private static <T> List<T> listOf(JsonObject body, String field, Class<T> type) {
-        return body.getJsonArray(field, new JsonArray()).stream()
-                .map(type::cast)
-                .toList();
+        return body.getJsonArray(field).stream().map(type::cast).toList();
     }
 
     /** The gaps of a response that combines two responses. */
