@@ -3,8 +3,6 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.lock.version.FormatVersion;
-import io.rtmlocks.lock.version.Since;
 import java.util.List;
 
 /**
@@ -13,7 +11,6 @@ import java.util.List;
  *
  * @param isWhole whether this is the shard's complete list of blocked users
  */
-@Since(FormatVersion.USER_BLOCKS)
 public record BlockList(int shard, List<UserBlock> blocks, boolean isWhole) implements GatewayMessage {
 
     @Override
@@ -22,7 +19,6 @@ public record BlockList(int shard, List<UserBlock> blocks, boolean isWhole) impl
     }
 
     /** A gateway asks for the whole list. */
-    @Since(FormatVersion.USER_BLOCKS)
     public record Wanted(int shard, String gateway) implements ShardMessage {
 
         @Override

@@ -8,7 +8,6 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
-import io.rtmlocks.lock.version.Since;
 import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
@@ -35,7 +34,7 @@ public record CommandBatch(
         List<GrantedRights> grantedRights,
         List<Command> commands,
         @Nullable TableLimits limits,
-        @Since(15) long freeStateBytes)
+        long freeStateBytes)
         implements ShardMessage {
 
     /** The error message for a command that some nodes do not {@linkplain #isKnown support}. */
@@ -72,12 +71,8 @@ public record CommandBatch(
      *
      * @param sentMessages how many batches of the stream the gateway had sent
      */
-    public record NoSubscribers(
-            int shard,
-            String gateway,
-            ChannelKey channel,
-            @Since(17) long stream,
-            @Since(17) long sentMessages) implements ShardMessage {
+    public record NoSubscribers(int shard, String gateway, ChannelKey channel, long stream, long sentMessages)
+            implements ShardMessage {
 
         @Override
         public void deliverTo(ShardEndpoint endpoint) {

@@ -2,7 +2,6 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.lock.version.Since;
 
 /**
  * Forwards a client's HTTP request from the gateway that received it to the gateway that has the client's connection.
@@ -11,7 +10,6 @@ import io.rtmlocks.lock.version.Since;
  * @param number identifies the request at that gateway
  * @param body as the client sent it
  */
-@Since(13)
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record ForwardedRequest(String gateway, long number, byte[] body) implements GatewayMessage {
 
@@ -26,7 +24,6 @@ public record ForwardedRequest(String gateway, long number, byte[] body) impleme
      * @param part counts the parts of a response from 0, so that the receiver notices a lost one
      * @param isLast whether the response ends with it
      */
-    @Since(13)
     public record Response(long number, int part, String lines, boolean isLast) implements GatewayMessage {
 
         @Override

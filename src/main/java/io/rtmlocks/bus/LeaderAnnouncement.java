@@ -2,7 +2,6 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +24,9 @@ public record LeaderAnnouncement(
         String leader,
         List<StreamPosition> streams,
         int version,
-        @Since(15) long blocksDigest,
-        @Since(15) boolean isDiskFull,
-        @Since(15) boolean isStateFull)
+        long blocksDigest,
+        boolean isDiskFull,
+        boolean isStateFull)
         implements GatewayMessage {
 
     /**

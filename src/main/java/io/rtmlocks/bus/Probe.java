@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.lock.version.Since;
-
 /**
  * Tests the connection that carries messages, which a {@link Pulse} does not use; see {@link Links}.
  *
@@ -10,7 +8,6 @@ import io.rtmlocks.lock.version.Since;
  * @param number counts the sender's probes
  * @param padding makes the probe fill whole packets, or is empty
  */
-@Since(18)
 @SuppressWarnings("ArrayRecordComponent") // never read or compared
 public record Probe(String node, long number, byte[] padding) implements NodeMessage {
 

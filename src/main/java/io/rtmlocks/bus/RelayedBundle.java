@@ -2,7 +2,6 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.lock.version.FormatVersion;
-import io.rtmlocks.lock.version.Since;
 import java.util.List;
 
 /**
@@ -10,12 +9,11 @@ import java.util.List;
  *
  * @param receiver an address on the event bus
  */
-@Since(FormatVersion.RELAYS)
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record RelayedBundle(String receiver, byte[] body) implements NodeMessage {
 
     byte[] encode() {
-        return NodeMessageCodec.encode(List.of(this), FormatVersion.RELAYS);
+        return NodeMessageCodec.encode(List.of(this), FormatVersion.PREVIOUS);
     }
 
     @Override

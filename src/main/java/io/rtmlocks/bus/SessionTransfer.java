@@ -16,12 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the login's attempt number, or 0 if it has none
  * @param hopsLeft how many gateways may still be asked, this one included
  */
-public record SessionTransfer(
-        String sessionId,
-        long loginCount,
-        String gateway,
-        @Since(15) int attempt,
-        @Since(15) int hopsLeft) implements GatewayMessage {
+public record SessionTransfer(String sessionId, long loginCount, String gateway, int attempt, int hopsLeft)
+        implements GatewayMessage {
 
     /** A copy to forward if the session has already moved to yet another gateway. */
     public SessionTransfer forwarded() {
@@ -46,7 +42,6 @@ public record SessionTransfer(
      * @param uncertainShards the shards that it may use, as far as the former gateway knows
      * @param pinnedMillis how much longer the shards must remember the session's epoch, because of an earlier move
      */
-    @Since(15)
     public record Location(
             long epoch,
             List<Integer> shards,
@@ -77,9 +72,9 @@ public record SessionTransfer(
             long loginCount,
             boolean wasKnown,
             List<Effect.Loss> acknowledgedLosses,
-            @Since(13) List<String> queuedFrames,
-            @Since(15) @Nullable Location location,
-            @Since(15) String laterGateway,
+            List<String> queuedFrames,
+            @Nullable Location location,
+            String laterGateway,
             @Since(22) List<GracePeriod> gracePeriods)
             implements GatewayMessage {
 

@@ -104,7 +104,7 @@ final class ClusterState {
         MemberReport.Health reportedHealth = report.health();
         MemberReport.Disk disk = report.disk();
         if (changes == null || reportedHealth == null || disk == null) {
-            throw new BadMessageException("the report has the format of an older release");
+            throw new BadMessageException("the report is incomplete");
         }
         boolean hearsThisNode = peers.exchange().acknowledgesMore(report.member(), changes);
         if (peers.onReport(report, changes, clocks.utcMillis().getAsLong())) {

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.lock.version.Since;
-
 /** How far the shards can rely on a node. The constants are ordered from best to worst. */
-@Since(20)
 public enum Fitness {
     /** Only such a node is offered shards for balance. */
     FAST,

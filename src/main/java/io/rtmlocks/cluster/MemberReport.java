@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param beginSize its {@code cluster.size}, for release 1.4.0
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed
- * @param changes the shards whose status on the member has changed; null only in a format before 15
- * @param health what the other members need for their health checks; null in a format before 17
- * @param disk null in a format before 20
+ * @param changes the shards whose status on the member has changed. Like {@code health} and {@code disk}, it is always
+ *     present, but encoded as optional
+ * @param health what the other members need for their health checks
  * @param addresses null unless the receiver may be empty
  * @param standing null in a format before 22
  */
@@ -33,10 +33,10 @@ record MemberReport(
         int beginSize,
         String zone,
         List<Member> leaving,
-        @Since(15) @Nullable Changes changes,
-        @Since(17) @Nullable Health health,
-        @Since(20) @Nullable Disk disk,
-        @Since(21) @Nullable NodeAddresses addresses,
+        @Nullable Changes changes,
+        @Nullable Health health,
+        @Nullable Disk disk,
+        @Nullable NodeAddresses addresses,
         @Since(22) @Nullable Standing standing) {
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodecs.of(MemberReport.class);
@@ -64,7 +64,6 @@ record MemberReport(
             List<String> promise) {}
 
     /** The member's fitness, and its part in the {@link SyncRequests}. */
-    @Since(20)
     record Disk(Fitness fitness, long syncRequest, long confirmedRequest) {}
 
     /**
@@ -73,7 +72,6 @@ record MemberReport(
      * @param servedShards for how many shards the member can serve clients
      * @param laggingVoters the nodes that lag in any shard that the member leads
      */
-    @Since(17)
     record Health(boolean isReady, int servedShards, List<String> laggingVoters) {}
 
     /**
@@ -91,10 +89,10 @@ record MemberReport(
             boolean isVoter,
             int term,
             @Nullable ReplicaGroup group,
-            @Since(20) String rival,
-            @Since(21) Suspension.@Nullable State state) {
+            String rival,
+            Suspension.@Nullable State state) {
 
-        /** Sent instead of a term when the replica has stopped. An older release reads it as a voter that does not lead. */
+        /** Sent instead of a term when the replica has stopped. */
         static final int STOPPED = -1;
 
         /** The status on a node that does not have the shard's bootstrap. */
@@ -119,7 +117,6 @@ record MemberReport(
      * @param received acknowledges the receiver's changes up to this revision
      * @param bootstraps the distinct bootstraps of these shards
      */
-    @Since(15)
     record Changes(
             long since, long revision, long received, List<ShardBootstrap> bootstraps, List<ShardChange> shards) {}
 
@@ -129,15 +126,14 @@ record MemberReport(
      *
      * @param bootstrap the position in {@link Changes#bootstraps}, -1 for none
      */
-    @Since(15)
     record ShardChange(
             int shard,
             int bootstrap,
             boolean isVoter,
             int term,
             @Nullable ReplicaGroup group,
-            @Since(20) String rival,
-            @Since(21) Suspension.@Nullable State state) {
+            String rival,
+            Suspension.@Nullable State state) {
 
         /** @param bootstraps the bootstrap of the status is added to this list if it is missing */
         static ShardChange of(int shard, ShardStatus status, List<ShardBootstrap> bootstraps) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.lock.version.Since;
 import java.util.Collections;
 import java.util.List;
 
@@ -11,7 +10,6 @@ import java.util.List;
  * @param own all addresses of the node's machine, because a name can list a node more than once
  * @param listed the addresses behind {@code cluster.members}; a name that does not resolve stands for itself
  */
-@Since(21)
 public record NodeAddresses(List<String> own, List<String> listed) {
 
     public static final NodeAddresses NONE = new NodeAddresses(List.of(), List.of());

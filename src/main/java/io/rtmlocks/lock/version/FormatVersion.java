@@ -52,9 +52,6 @@ public final class FormatVersion {
     /** Users can be blocked. */
     public static final int USER_BLOCKS = 15;
 
-    /** A node forwards messages between two others that cannot reach each other. */
-    public static final int RELAYS = 17;
-
     // What this format adds to the previous one. A shard uses each of these once all nodes are upgraded.
 
     /** A cluster has an ID, and begins only on request. */

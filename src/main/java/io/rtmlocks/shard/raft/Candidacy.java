@@ -39,9 +39,6 @@ final class Candidacy {
     private static final int DOUBLINGS_MAX = 5;
     private static final long SYNC_ALLOWANCE_MILLIS_MAX = 10_000;
 
-    /** The longest pause between two requests for a vote. A voter of release 1.2.0 yields after each, so it must be longer than that. */
-    private static final long REPEAT_MILLIS_MAX = 1_500;
-
     private final RaftInternals raft;
     private final PeerLiveness liveness;
     private final RaftPorts ports;
@@ -127,7 +124,7 @@ final class Candidacy {
                 RaftInternals.run(nextTerm);
             } else {
                 raft.repeatVoteRequest();
-                awaitVotes(own, nextTerm, deadlineMillis, Math.min(REPEAT_MILLIS_MAX, pauseMillis * 5 / 4));
+                awaitVotes(own, nextTerm, deadlineMillis, pauseMillis);
             }
         };
         ports.executor().schedule(pauseMillis, () -> executor.runUnlessStopped(check));

@@ -23,10 +23,7 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
 
-    /**
-     * The content of a message that tells the receiver that its group has removed it permanently. Releases up to 1.1.0 treat it as an
-     * ordinary endpoint announcement.
-     */
+    /** The content of a message that tells the receiver that its group has removed it permanently. */
     static final byte[] REMOVAL_NOTICE = {1};
 
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);

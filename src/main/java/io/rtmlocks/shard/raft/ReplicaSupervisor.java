@@ -364,7 +364,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
                 && isBehind
                 && (log == null || isMember())
                 && !latest.nodes().contains(factory.node());
-        if (removal.onPlan(latest, isLeftOut, log == null ? Math.min(failures, REPLACEMENT_DOUBLINGS_MAX) : 0)) {
+        if (removal.onPlan(isLeftOut, log == null ? Math.min(failures, REPLACEMENT_DOUBLINGS_MAX) : 0)) {
             restart(DiscardReason.REMOVED, transport.self());
         }
         exitIfNeeded(latest, hasLeader);

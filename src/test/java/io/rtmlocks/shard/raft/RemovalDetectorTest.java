@@ -3,8 +3,6 @@ package io.rtmlocks.shard.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.shard.log.ReplicaGroup;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -12,28 +10,16 @@ import org.junit.jupiter.api.Test;
 class RemovalDetectorTest {
     private final RemovalDetector detector = new RemovalDetector();
 
-    private boolean isRemovedWithin(int plans, long groupIndex) {
-        ReplicaGroup group = new ReplicaGroup(groupIndex, List.of("b", "c", "d"), List.of());
-        return IntStream.range(0, plans).anyMatch(i -> detector.onPlan(group, true, 0));
+    private boolean isRemovedWithin(int plans) {
+        return IntStream.range(0, plans).anyMatch(i -> detector.onPlan(true, 0));
     }
 
     @Test
     void lateMessageOfTheLeader_restartsTheWait() {
-        assertThat(isRemovedWithin(RemovalDetector.PLANS_MIN - 1, 9)).isFalse();
+        assertThat(isRemovedWithin(RemovalDetector.PLANS_MIN - 1)).isFalse();
         detector.onMessageFromLeader();
 
-        assertThat(isRemovedWithin(RemovalDetector.PLANS_MIN, 9)).isFalse();
-        assertThat(isRemovedWithin(1, 9)).isTrue();
-    }
-
-    @Test
-    void leaderHasContradictedItsReport_thatGroupNeverRemovesTheReplica() {
-        for (int i = 0; i < RemovalDetector.CONTRADICTIONS_MAX; i++) {
-            detector.onMessageFromLeader();
-            assertThat(isRemovedWithin(2, 900)).isFalse();
-        }
-
-        assertThat(isRemovedWithin(100, 900)).isFalse();
-        assertThat(isRemovedWithin(RemovalDetector.PLANS_MIN, 9)).isTrue();
+        assertThat(isRemovedWithin(RemovalDetector.PLANS_MIN)).isFalse();
+        assertThat(isRemovedWithin(1)).isTrue();
     }
 }

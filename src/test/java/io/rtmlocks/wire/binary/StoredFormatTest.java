@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>If something new lacks the right {@code @Since}, this test tells you which number to use. If you have removed, moved or changed
  * something that was released, undo that, because existing data would become unreadable. Only renaming is safe, since names are not stored.
- * After renaming, change the name in {@code stored-format.txt} too.
+ * After renaming, change the name in {@code stored-format.txt} too. A message that is never stored needs no {@code @Since} up to
+ * {@link FormatVersion#PREVIOUS}, so you may remove such a mark from both places if the order of the parts stays the same.
  */
 class StoredFormatTest {
 
