@@ -1011,6 +1011,7 @@ export class LockLostError extends RtmError {
 /**
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out. It sends a
  * large batch a few hundred calls at a time, and calls for a held or awaited lock, such as releases and take-overs, do not wait for it.
+ * A loop can make 100,000 calls without awaiting them. After the first thousand, it only checks their arguments and queues them.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,

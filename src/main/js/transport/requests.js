@@ -132,8 +132,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const all = () => [...pending];
   /** @param {Fields} ref @param {Kind} kind */
   const ofKind = (ref, kind) => {
-    const found = keysOf(ref).flatMap((key) => byLock.get(key)?.list(kind) ?? []);
-    return found.length > 1 ? [...new Set(found)].sort(bySerial) : found;
+    const lists = keysOf(ref).map((key) => byLock.get(key)?.list(kind) ?? []);
+    return lists.length === 1 ? lists[0] : [...new Set(lists.flat())].sort(bySerial);
   };
   /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
