@@ -20,7 +20,8 @@ final class WorkloadPlan {
 
     private final List<Target> floor =
             List.of(new Target.ServiceTarget(new Program.TestProgram("floor", BaselineServer.class)));
-    private final List<Target> peers = List.of(new Target.PeerTarget("etcd", 1), new Target.PeerTarget("etcd", 3), new Target.PeerTarget("zookeeper", 3));
+    private final List<Target> peers = List.of(
+            new Target.PeerTarget("etcd", 1), new Target.PeerTarget("etcd", 3), new Target.PeerTarget("zookeeper", 3));
     private final List<Target> nats =
             List.of(new Target.ServiceTarget(new Nats("nats", 1)), new Target.ServiceTarget(new Nats("nats-3", 3)));
     private final List<Target> inMemory = new ArrayList<>();

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import java.util.TreeSet;
-import java.util.NavigableSet;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
@@ -12,6 +10,8 @@ import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -109,9 +109,7 @@ final class Moderation {
     }
 
     private static @Nullable Grant seatOf(String userId, Lock lock) {
-        return lock.grants.ofUser(userId).filter(Moderation::isSeat)
-                .findFirst()
-                .orElse(null);
+        return lock.grants.ofUser(userId).filter(Moderation::isSeat).findFirst().orElse(null);
     }
 
     /** A lock that is only waiting for its minimum hold time to pass is nobody's seat. */

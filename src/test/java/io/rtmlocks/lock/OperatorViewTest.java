@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
-import io.rtmlocks.lock.model.LockRef;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Caller;
@@ -11,6 +10,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.ExpirySettings;
 import io.rtmlocks.lock.model.Glob;
+import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import java.util.function.Predicate;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -23,8 +21,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

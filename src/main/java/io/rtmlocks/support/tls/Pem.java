@@ -59,7 +59,9 @@ public record Pem(String label, String base64) {
     /** Decodes certificates in the binary format DER. */
     static List<X509Certificate> certificatesIn(byte[] encoded) {
         try {
-            return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(encoded)).stream()
+            return CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(encoded))
+                    .stream()
                     .map(X509Certificate.class::cast)
                     .toList();
         } catch (CertificateException e) {
@@ -96,7 +98,9 @@ public record Pem(String label, String base64) {
                 case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(bytes);
                 case "RSA PRIVATE KEY" -> PrivateKeyParser.getRSAKeySpec(bytes);
                 case "EC PRIVATE KEY" -> PrivateKeyParser.getECKeySpec(bytes);
-                default -> throw new IllegalArgumentException("a PRIVATE KEY, an RSA PRIVATE KEY or an EC PRIVATE KEY is needed");
+                default ->
+                    throw new IllegalArgumentException(
+                            "a PRIVATE KEY, an RSA PRIVATE KEY or an EC PRIVATE KEY is needed");
             };
         } catch (RuntimeException e) {
             throw new IllegalArgumentException("the " + label + " cannot be used: " + e.getMessage(), e);
