@@ -1,20 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.support.text;
 
-import com.fasterxml.jackson.core.ErrorReportConfiguration;
-import com.fasterxml.jackson.core.JsonEncoding;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamWriteConstraints;
-import com.fasterxml.jackson.core.io.ContentReference;
-import com.fasterxml.jackson.core.io.IOContext;
-import com.fasterxml.jackson.core.json.ByteSourceJsonBootstrapper;
-import com.fasterxml.jackson.core.util.BufferRecycler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -85,7 +78,7 @@ public final class TextFile {
             for (int next = in.read(); next >= 0 && line.size() <= BYTES_MAX; next = in.read()) {
                 line.write(next);
                 if (next == '\n') {
-                    int unitBytes = new TextFile(line.toByteArray()).encoding().bits() / Byte.SIZE;
+                    int unitBytes = new TextFile(line.toByteArray()).unitBytes();
                     line.writeBytes(in.readNBytes(Math.floorMod(-line.size(), unitBytes)));
                     break;
                 }
@@ -156,25 +149,28 @@ public final class TextFile {
                 .replaceAll("");
     }
 
+    /**
+     * Detects the encoding. If there is no byte order mark, the zero bytes in the first character reveal it, because every format that is
+     * read here begins with an ASCII character.
+     */
     private Charset charset() {
-        return Charset.forName(encoding().getJavaName());
+        boolean isBigEndian = at(0) == 0 || at(0) == 0xFE;
+        return switch (unitBytes()) {
+            case 4 -> Charset.forName(isBigEndian ? "UTF-32BE" : "UTF-32LE");
+            case 2 -> isBigEndian ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
+            default -> StandardCharsets.UTF_8;
+        };
     }
 
-    /** Jackson detects the encoding from the first four bytes: by their byte order mark, or by the zero bytes of an ASCII character. */
-    private JsonEncoding encoding() {
-        byte[] start = {' ', ' ', ' ', ' '};
-        System.arraycopy(bytes, 0, start, 0, Math.min(bytes.length, start.length));
-        IOContext context = new IOContext(
-                StreamReadConstraints.defaults(),
-                StreamWriteConstraints.defaults(),
-                ErrorReportConfiguration.defaults(),
-                new BufferRecycler(),
-                ContentReference.unknown(),
-                false);
-        try {
-            return new ByteSourceJsonBootstrapper(context, start, 0, start.length).detectEncoding();
-        } catch (IOException e) {
-            return JsonEncoding.UTF8; // the content is binary, which decoding it then reports
+    private int unitBytes() {
+        if ((at(0) == 0 && at(1) == 0) || (at(2) == 0 && at(3) == 0)) {
+            return 4;
         }
+        boolean hasMark = (at(0) == 0xFF && at(1) == 0xFE) || (at(0) == 0xFE && at(1) == 0xFF);
+        return hasMark || at(0) == 0 || at(1) == 0 ? 2 : 1;
+    }
+
+    private int at(int index) {
+        return index < bytes.length ? Byte.toUnsignedInt(bytes[index]) : -1;
     }
 }
