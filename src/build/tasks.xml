@@ -87,7 +87,7 @@
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone and Javadoc."/>
   </target>
 
-  <!-- The Java client, and the in-memory service for tests of Java programs. The shade plugin in pom.xml builds the client jar. -->
+  <!-- The Java client, and the in-memory service for tests of Java programs. The client jar itself is built in pom.xml. -->
   <property name="client.files" value="io/rtmlocks/client/,io/rtmlocks/support/time/BootClock.*"/>
   <property name="testing.files"
             value="io/rtmlocks/auth/Right*,io/rtmlocks/auth/LocksMax.*,io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/wire/"/>

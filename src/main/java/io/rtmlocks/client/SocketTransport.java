@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Opens WebSockets with two threads each: one reads, one writes. The JDK's own WebSocket client is not used, because it finishes its
- * handshake on the common pool. A program that keeps that pool busy could not reconnect, and would lose its locks. The proxy comes from the
- * JDK's settings.
+ * handshake on the common pool, even if it has an executor of its own. A program that keeps that pool busy could not reconnect, and would
+ * lose its locks. The proxy comes from the JDK's settings.
  *
  * @param tls null for the JDK's default
  */
