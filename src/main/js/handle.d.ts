@@ -24,6 +24,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * Otherwise the version must have changed, and the stored value must equal the save, regardless of the order of keys. If the user has kept
  * the lock, surrounding space is ignored, and it is enough that a counter has grown by one and the fields that she changed are as sent.
  *
+ * To save inside a `withLock` yourself, read `value` at the start of the callback. The load after it looks for that value in the same way,
+ * whatever the `saveId`, and later edits stay unsaved. Anything else that the callback stores counts as somebody else's change.
+ *
  * **Merging.** The fields that your backend sets during a save, such as a timestamp or the `id` of a new row, are taken into `value`. They
  * come from the answer if that is the whole record, and otherwise from a load (see `mergeResponse`). A field that the user has changed
  * keeps her value. A field that the record leaves out is kept too, so answer with null to clear one. `contentKey` does not change, so an

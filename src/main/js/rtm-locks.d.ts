@@ -1577,7 +1577,7 @@ export interface LockHandle<Value = any> {
   discard(): void;
   /**
    * Reports that the user is active: the idle time starts again, and an `idle` handle asks for the lock. It saves nothing. So on a handle
-   * that has `save` and has had no `edit`, it sets an `error` with the cause `NOT_RECORDED`; report activity with `acquire` there.
+   * that has `load` or `save` and has had no `edit`, it sets an `error` with the cause `NOT_RECORDED`; call `acquire` there.
    */
   touch(): void;
   /** Takes the lock from its owner, ahead of all waiters. A refusal appears in `error`, and the handle keeps its place in the queue. */

@@ -98,16 +98,70 @@ test("loadOfAGrantThatWasLost_endsBeforeTheUserCanType", inMemory(async ({ servi
   assert.deepEqual([handle.status, delays], ["held", []]);
 }));
 
-test("touch_isAnError_untilAHandleWithSaveHasHadAnEdit", inMemory(async ({ advance, alice, context }) => {
-  context.mock.method(console, "warn", () => {});
-  const [{ handle }, withoutSave] = [editor(alice), lockHandle(alice, DOC)];
-  await advance(300);
-  for (const each of [handle, withoutSave]) each.touch();
-  assert.deepEqual([handle.state.error.detail.cause, withoutSave.state.error], ["NOT_RECORDED", undefined]);
-  handle.type();
-  handle.touch();
-  assert.equal(handle.state.error, undefined);
-}));
+for (const [name, options] of Object.entries({ both: {}, load: { save: undefined }, save: { load: undefined } }))
+  test(`touch_isAnError_untilAHandleThatLoadsOrSavesHasHadAnEdit: ${name}`, inMemory(async ({ advance, alice, context }) => {
+    context.mock.method(console, "warn", () => {});
+    const [{ handle }, withoutData] = [editor(alice, options), lockHandle(alice, DOC)];
+    await advance(300);
+    for (const each of [handle, withoutData]) each.touch();
+    assert.deepEqual([handle.state.error?.detail.cause, withoutData.state.error], ["NOT_RECORDED", undefined]);
+    handle.type();
+    handle.touch();
+    assert.equal(handle.state.error, undefined);
+  }));
+
+for (const [name, options] of Object.entries({ withoutSave: { save: undefined }, withoutAutosave: { autosave: false } })) {
+  /** Starts a task for each change, which stores `change(value)` after 100 ms. The user goes on typing during the first. */
+  const typeDuringTasks = async ({ advance, alice }, fields, ...changes) => {
+    const { handle, stored } = editor(alice, options);
+    Object.assign(stored, { value: "a" }, fields);
+    await advance(300);
+    handle.edit("a b");
+    for (const change of changes) {
+      alice.lock.withLock(DOC, async () => {
+        const { value } = handle.state;
+        await sleep(100);
+        Object.assign(stored, { value: change(value) }, stored.version && { version: stored.version + 1 });
+      });
+    }
+    await advance(50);
+    handle.edit("a b c");
+    await advance(2000);
+    const { value, unsaved, drafts, error } = handle.state;
+    return { handle, stored, outcome: [stored.value, value, unsaved, drafts.map((draft) => draft.value), error?.detail.cause] };
+  };
+
+  for (const fields of [{}, { version: 1 }, { version: 1, saveId: "none" }]) {
+    const variant = `${name}, ${JSON.stringify(fields)}`;
+
+    test(`typing_whileATaskSavesTheEdit_staysAnUnsavedEdit: ${variant}`, inMemory(async (scene) => {
+      const { handle, stored, outcome } = await typeDuringTasks(scene, fields, String);
+      assert.deepEqual([outcome, handle.state.version], [["a b", "a b c", true, [], undefined], stored.version]);
+    }));
+
+    test(`queuedTask_savesTheEditOfItsOwnTurn: ${variant}`, inMemory(async (scene) => {
+      const { outcome } = await typeDuringTasks(scene, fields, String, String);
+      assert.deepEqual(outcome, ["a b c", "a b c", false, [], undefined]);
+    }));
+
+    test(`task_thatStoresSomethingElse_isAConflict: ${variant}`, inMemory(async (scene) => {
+      const { outcome } = await typeDuringTasks(scene, fields, () => "imported");
+      assert.deepEqual(outcome, ["imported", "imported", false, ["a b c"], "CONFLICT"]);
+    }));
+  }
+
+  test(`task_thatStoresNothing_confirmsNothing_andLeavesNoDoubt: ${name}`, inMemory(async ({ advance, alice }) => {
+    const { handle, stored } = editor(alice, options);
+    stored.value = "a";
+    await advance(300);
+    handle.edit("  a");
+    alice.lock.withLock(DOC, () => {});
+    await advance(1000);
+    assert.deepEqual([handle.state.value, handle.state.unsaved], ["  a", true]);
+    handle.edit("a");
+    assert.equal(handle.state.unsaved, false);
+  }));
+}
 
 for (const [manual, log] of [[false, ["load", "save"]], [true, ["load"]]])
   test(`autosave_isAfterOneSecond_exceptWithManual: manual ${manual}`, inMemory(async ({ advance, alice }) => {

@@ -24,6 +24,8 @@ const APPS = {
   mergedResponses: { backend: "normalizing", autosave: true, cancels: true, returnsRecord: true },
   namedSaves: { backend: "normalizing", autosave: true, namesSaves: true, returnsRecord: true },
   namedSavesAndRedirect: { backend: "normalizing", autosave: false, namesSaves: true, redirects: true },
+  savesInTasks: { backend: "normalizing", autosave: false, hasTasks: true },
+  namedSavesAndTasks: { backend: "normalizing", autosave: false, namesSaves: true, hasTasks: true },
   noLoadAndNoVersions: { backend: "exact", autosave: true, isBare: true },
 };
 
@@ -62,7 +64,8 @@ const FAULTS = {
   loadedValueIsSavedAgain: [{ ...APPS.saveButton, returnsRecord: true }, /^5: the loaded value/, "&& !base.isOwn", ""],
   echoedPreviewIsAnEdit: [APPS.previews, /^5.* echoPreview/, "const isUnchanged =", "const isUnchanged = !!base.read &&"],
   anySaveIdIsHers: [APPS.namedSaves, /^[14]/, "({ id }) => id === stored.saveId", "() => true"],
-  saveIdIsIgnored: [APPS.namedSaves, /^3/, "if (stored.saveId !== undefined) return", "if (false) return"],
+  saveIdIsIgnored: [APPS.namedSaves, /^3/, "const namesSaves = stored.saveId !== undefined", "const namesSaves = false"],
+  saveOfATaskIsAConflict: [APPS.savesInTasks, /^3.* saveInTask /, "if (!state.edit || !can.load) return state;", "return state;"],
   lateSaveIsNotRepaired: [
     APPS.noLoadAndNoVersions,
     /^1.* overtake$/,

@@ -26,10 +26,11 @@ const NORMALIZERS = {
  * @param {boolean} [app.previews] whether it reads the record without the lock. The search then begins before the first load.
  * @param {boolean} [app.returnsRecord] whether the answer to a save has the stored record. Otherwise a load follows.
  * @param {boolean} [app.namesSaves] whether the backend returns `Save-Id`
+ * @param {boolean} [app.hasTasks] whether it runs `withLock` tasks, which may save the edit
  * @param {boolean} [app.isBare] whether it has neither versions nor `load`. Only the lock protects it then, so nobody else writes.
  */
 export function createExplorer(loadModule, app) {
-  const { backend, autosave, redirects, keepsCopy, cancels, previews, returnsRecord, namesSaves, isBare } = app;
+  const { backend, autosave, redirects, keepsCopy, cancels, previews, returnsRecord, namesSaves, hasTasks, isBare } = app;
   const { INITIAL, dueRequest, momentsOf, needsLoad, step } = loadModule("handle/save-machine.js");
   const { shownContent } = loadModule("handle/save-state.js");
   const { backupOf } = loadModule("handle/previous-page.js");
@@ -48,6 +49,7 @@ export function createExplorer(loadModule, app) {
     drafts: [],
     edits: 0,
     saves: 0,
+    stamp: 1,
     /** The texts that the user has dropped with Cancel. */
     cancelled: [],
   };
@@ -57,7 +59,7 @@ export function createExplorer(loadModule, app) {
   };
   const textOf = (json) => json && JSON.parse(json).text;
   const shownText = () => textOf(shownContent(world.state).json);
-  const access = () => ({ token: world.token, previousToken: world.previousToken, otherPages: 0, stamp: 1 });
+  const access = () => ({ token: world.token, previousToken: world.previousToken, otherPages: 0, stamp: world.stamp });
   const situation = (now = 0) => ({
     now,
     lock: world.lock,
@@ -131,7 +133,7 @@ export function createExplorer(loadModule, app) {
   /** What editing.js does after each event. */
   function advance() {
     if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) hold();
-    if (dueRequest(world.state, situation()))
+    if (!world.task && dueRequest(world.state, situation()))
       dispatch({ type: "turn", id: namesSaves || isBare ? `${world.saves}` : shownContent(world.state).json });
     const { edit, request, due, problem } = world.state;
     checkEdit();
@@ -187,6 +189,7 @@ export function createExplorer(loadModule, app) {
       state: INITIAL,
       running: undefined,
       answer: undefined,
+      task: undefined,
       leaving: undefined,
       asked: undefined,
       invalid: undefined,
@@ -223,7 +226,7 @@ export function createExplorer(loadModule, app) {
     // Cancel leaves no backup, so to the next page that save is somebody else's.
     if (request.isOfEarlierPage && world.cancelled.includes(request.record.text.trim())) return void (world.hasCompany = true);
     // A save that changes only the timestamp cannot be told from somebody else's change to another field, unless it is confirmed.
-    world.isAmbiguous = !namesSaves && backend === "normalizing" && world.row.record.text === row.record.text;
+    world.isAmbiguous = !request.id && backend === "normalizing" && world.row.record.text === row.record.text;
     world.accepted = request.record.text.trim();
     if (world.asked) ask(world.asked.texts);
   }
@@ -233,6 +236,13 @@ export function createExplorer(loadModule, app) {
     write(record);
   }
 
+  function beginTask() {
+    const { edit, base } = world.state;
+    world.task = { record: { ...edit.copy() }, version: base.version, token: world.token, seen: world.seen };
+    dispatch({ type: "taskBegan" });
+  }
+
+  const endTask = () => Object.assign(world, { task: undefined, stamp: world.stamp + 1 });
   const extended = ({ record }) => ({ ...record, text: `${record.text}x` });
   const lateSaves = () => world.network.filter((request) => request !== world.running);
 
@@ -252,6 +262,9 @@ export function createExplorer(loadModule, app) {
         dispatch({ type: "asked" });
       },
     ],
+    beginTask: [() => hasTasks && isEditable() && world.state.edit && !world.state.request && !world.task, beginTask],
+    saveInTask: [() => world.task, () => (arrive(world.task), endTask())],
+    endTask: [() => world.task, endTask],
     cancel: [
       () => cancels && world.state.edit && !world.leaving,
       () => {
@@ -400,7 +413,7 @@ export function createExplorer(loadModule, app) {
         settling,
       ],
       [base.unmerged?.sent.json, !base.isGlimpse, !autosave && [!base.isOwn, !base.isPassedBack], request?.isOvertaken],
-      [rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
+      [rest.task, rest.stamp, rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
