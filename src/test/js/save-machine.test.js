@@ -65,7 +65,7 @@ const FAULTS = {
   echoedPreviewIsAnEdit: [APPS.previews, /^5.* echoPreview/, "const isUnchanged =", "const isUnchanged = !!base.read &&"],
   anySaveIdIsHers: [APPS.namedSaves, /^[14]/, "({ id }) => id === stored.saveId", "() => true"],
   saveIdIsIgnored: [APPS.namedSaves, /^3/, "const namesSaves = stored.saveId !== undefined", "const namesSaves = false"],
-  saveOfATaskLeavesNoDoubt: [APPS.savesInTasks, /^[13].* saveInTask /, "if (!state.edit || !can.load) return state;", "return state;"],
+  saveOfATaskLeavesNoDoubt: [APPS.savesInTasks, /^[13].* saveInTask/, "if (!state.edit || !can.load) return state;", "return state;"],
   lateSaveIsNotRepaired: [
     APPS.noLoadAndNoVersions,
     /^1.* overtake$/,
