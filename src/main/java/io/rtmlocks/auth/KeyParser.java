@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
+import java.util.Map;
+import java.util.HashMap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
-import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import io.rtmlocks.support.tls.Pem;
@@ -33,6 +34,11 @@ final class KeyParser {
     private static final String ED25519_PREFIX = "302a300506032b6570032100";
 
     private static final int ED25519_BYTES = 32;
+
+    /** The members of a JSON Web Key that make up a public key. Nimbus would refuse a key for a flaw in any of the others. */
+    private static final Set<String> KEY_MEMBERS = Set.of("kty", "crv", "n", "e", "x", "y");
+
+    private static final Set<String> CURVES = Set.of("P-256", "P-384", "P-521", "Ed25519");
 
     private KeyParser() {}
 
@@ -119,6 +125,7 @@ final class KeyParser {
                     keys.add(asDescribedBy(jwk, TokenKey.of(jwk.getString("kid"), key)));
                 }
             } catch (ParseException | JOSEException | GeneralSecurityException | RuntimeException e) {
+                // Expected: Nimbus reports some malformed keys with unchecked exceptions.
                 problems.add("the key with kid " + jwk.getValue("kid") + " cannot be read: " + e.getMessage());
             }
         }
@@ -171,16 +178,18 @@ final class KeyParser {
                 && (algorithm == null || TokenAlgorithm.ofName(algorithm).isPresent());
     }
 
-    /** @return null for a secret, and for a key of EdDSA or key agreement on another curve than Ed25519 */
+    /** @return null for a secret, and for a key on a curve that no supported algorithm uses */
     private static @Nullable Key keyOf(JsonObject json) throws ParseException, JOSEException, GeneralSecurityException {
         if (!json.containsKey("n") && !json.containsKey("x") && json.getValue("x5c") instanceof JsonArray chain) {
             return new Pem("CERTIFICATE", chain.isEmpty() ? "" : chain.getString(0)).publicKey();
         }
-        JWK jwk = JWK.parse(json.getMap());
-        if (jwk instanceof OctetKeyPair pair) {
-            return pair.getCurve().equals(Curve.Ed25519) ? ed25519Key(pair.getDecodedX()) : null;
+        if ("oct".equals(json.getValue("kty")) || (json.getValue("crv") instanceof String curve && !CURVES.contains(curve))) {
+            return null;
         }
-        return jwk instanceof AsymmetricJWK asymmetric ? asymmetric.toPublicKey() : null;
+        Map<String, Object> members = new HashMap<>(json.getMap());
+        members.keySet().retainAll(KEY_MEMBERS);
+        JWK jwk = JWK.parse(members);
+        return jwk instanceof OctetKeyPair pair ? ed25519Key(pair.getDecodedX()) : ((AsymmetricJWK) jwk).toPublicKey();
     }
 
     /** Nimbus does not convert this type of key. */

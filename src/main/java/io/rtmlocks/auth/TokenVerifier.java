@@ -147,10 +147,9 @@ public final class TokenVerifier {
         try {
             parsed = JWSObject.parse(token.strip());
         } catch (ParseException | RuntimeException e) { // some malformed headers cause unchecked exceptions
-            // The message is not passed on, because it can quote the header, and a stranger must not write into the
-            // log.
-            throw invalid("the token does not have three parts and a valid header: it must be a signed JSON Web Token,"
-                    + " not an opaque, unsigned or encrypted one");
+            // The message can quote the header, and a stranger must not write into the log.
+            throw invalid("the token does not have three parts and a valid header: it must be a signed JSON Web Token whose"
+                    + " header follows RFC 7515, with alg and any kid as strings");
         }
         // Nimbus supports unencoded content (RFC 7797), which a JSON Web Token must not have.
         if (parsed.getHeader().getCriticalParams() != null

@@ -74,6 +74,17 @@ class KeyFileTest {
     }
 
     @Test
+    void keyWithFlawsInMembersThatAreNotNeeded_isRead() throws IOException {
+        JsonObject jwk = KeyPairs.jwk("r1", RSA.getPublic())
+                .put("use", "sig")
+                .put("key_ops", JsonArray.of("verify", "encrypt", "import"))
+                .put("x5c", "not a list")
+                .put("exp", "2030-01-01");
+
+        assertThat(read(KeyPairs.keySet(jwk)).keys()).containsExactly(TokenKey.of("r1", RSA.getPublic()));
+    }
+
+    @Test
     void fileChanges_validKeysAreLoadedAndInvalidOnesIgnored() throws IOException {
         KeyFile file = read(KeyPairs.pem(RSA.getPublic()));
         assertThat(file.reload()).as("reload of an unchanged file").isFalse();

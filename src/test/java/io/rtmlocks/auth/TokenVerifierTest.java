@@ -206,15 +206,19 @@ class TokenVerifierTest {
                                 claims(),
                                 TokenKey.of(null, stranger.getPrivate())),
                         "token's signature"),
-                refused("crit without entries", sign(header("HS256").put("crit", list()), claims(), SECRET), "(crit)"),
-                refused("unencoded content", sign(header("HS256").put("b64", false), claims(), SECRET), "(crit)"),
                 refused("RS256 of zeros", rs256 + base64(new byte[256]), "token's signature"),
                 refused("an unknown key", sign(header("RS256").put("kid", "r2"), claims(), RSA_SIGNER), "(kid)"),
                 refused(
                         "the key of another algorithm",
                         sign(header("RS256").put("kid", "e1"), claims(), RSA_SIGNER),
                         "(kid)"),
-                refused("kid no text", sign(header("RS256").put("kid", 1), claims(), RSA_SIGNER), MALFORMED),
+                refused("kid no text", sign(header("RS256").put("kid", 1), claims(), RSA_SIGNER), MALFORMED));
+    }
+
+    static Stream<Arguments> withExtensions() {
+        return Stream.of(
+                refused("crit without entries", sign(header("HS256").put("crit", list()), claims(), SECRET), "(crit)"),
+                refused("unencoded content", sign(header("HS256").put("b64", false), claims(), SECRET), "(crit)"),
                 refused(
                         "crit",
                         sign(header("HS256").put("crit", list("b64")).put("b64", false), claims(), SECRET),
@@ -260,7 +264,7 @@ class TokenVerifierTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"malformed", "badlySigned", "signedWithAnotherKey", "badClaims"})
+    @MethodSource({"malformed", "badlySigned", "signedWithAnotherKey", "withExtensions", "badClaims"})
     void invalidToken_isRefusedWithTheReason(String what, @Nullable String token, ErrorCode code, String reason) {
         LoginRefusedException refusal =
                 catchThrowableOfType(LoginRefusedException.class, () -> verifier.verify(token, NOW * 1_000));
