@@ -381,7 +381,10 @@ public final class LockTable {
         return session != null && !(session.ownedLocks.isEmpty() && session.waiters.isEmpty());
     }
 
-    /** Whether the table has seen this request before: it has the reply, or the request is still waiting for a lock. */
+    /**
+     * Whether the table has seen this request before: it has the reply, or the request is still waiting for a lock. A marker for dropped
+     * replies proves nothing, because it also covers ids that were never used.
+     */
     public boolean isRetry(Command.ClientRequest command) {
         Caller caller = command.caller();
         if (command.call() != null) {
@@ -389,9 +392,11 @@ public final class LockTable {
         }
         Session session = sessions.get(caller.sessionId());
         long requestId = caller.requestId();
-        return session != null
-                && rules.canRequest(session, caller.epoch())
-                && (session.waiterOf(requestId) != null || session.replyCache.get(requestId) != null);
+        if (session == null || !rules.canRequest(session, caller.epoch())) {
+            return false;
+        }
+        Snapshot.CachedReply reply = session.replyCache.get(requestId);
+        return session.waiterOf(requestId) != null || (reply != null && !reply.isForgotten());
     }
 
     /**

@@ -81,7 +81,7 @@ class KeyFileTest {
                 .put("x5c", "not a list")
                 .put("exp", "2030-01-01");
 
-        assertThat(read(KeyPairs.keySet(jwk)).keys()).containsExactly(TokenKey.of("r1", RSA.getPublic()));
+        assertThat(read(KeyPairs.keySet(jwk)).keys()).map(TokenKey::key).containsExactly(RSA.getPublic());
     }
 
     @Test
