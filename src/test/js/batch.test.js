@@ -47,6 +47,20 @@ test(
 );
 
 test(
+  "callThatOthersHaveOvertaken_getsAHigherId_soThatNoShardTakesItForARepeat",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    for (const row of rows(WINDOW + 1)) rtm.lock.acquireLock(row).catch(() => {});
+    const [first] = world.last.received.splice(0);
+    write(rtm, "other").catch(() => {});
+    const overtaker = world.last.expect("setChannelMetadata");
+    await world.last.refuse(first, -14007);
+    await turn();
+    assert.ok(world.last.expect("acquireLock", { lockName: `${WINDOW}` }).id > overtaker.id);
+  }),
+);
+
+test(
   "callsUnderAHeldLock_doNotWaitBehindBatches",
   inWorld(async (world) => {
     const rtm = await (await world.page()).loggedIn();

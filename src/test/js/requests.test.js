@@ -182,7 +182,8 @@ test("rateLimit_isWaitedFor_byWhatHasToDoWithLocks", inWorld(async (world) => {
   await world.time.advance(999);
   world.last.expectNothing();
   await world.time.advance(501);
-  assert.deepEqual(world.last.received, asked, "each with its id, and not all at once");
+  const withNewIds = asked.map((frame) => ({ ...frame, id: frame.id + asked.length }));
+  assert.deepEqual(world.last.received, withNewIds, "in their order, and with ids above all that were sent");
   for (const frame of world.last.received.splice(0)) await world.last.grant(frame, 5);
   await Promise.all(all);
 }));

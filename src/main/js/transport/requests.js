@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the requests that have no reply yet, oldest first. Each promise settles. Each request takes effect at most once, because a retry
- * has the same `id`, by which the service deduplicates it (protocol/locks.md#rules, rule 6).
+ * has the same `id`, by which the service deduplicates it (protocol/locks.md#rules, rule 6). Only a request that has certainly had
+ * no effect may get a new one.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -117,6 +118,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const pending = new Set();
   /** @type {Map<number, Request>} */
   const byId = new Map();
+  let highestSentId = 0;
   /** By each lock that they name, or else by their channel. @type {Map<string, Queue<Request>>} */
   const byLock = new Map();
   /** @type {Set<Request>} */
@@ -248,7 +250,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
       order.delay(request);
       return false;
     }
-    if (!sends && isCoveredByEarlier(request)) renumber(request, nextId());
+    // A shard that has dropped replies takes every lower id for a resent request, and would never execute this one.
+    const isOvertaken = request.id < highestSentId;
+    if (!sends && (isOvertaken || isCoveredByEarlier(request))) renumber(request, nextId());
+    highestSentId = Math.max(highestSentId, request.id);
     if (!sends) shortenWait(request);
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     setAttempts(request, { sentAt: sentAt ?? now(), sends: sends + 1 });

@@ -365,7 +365,7 @@ final class AcquireCall {
     /** A new map with the fields that identify this acquire, so that cancelling or changing it cannot affect a later one. */
     private Map<String, Object> fieldsOfWait(Requests.Request sent) {
         Map<String, Object> fields = wanted.get(0).fields();
-        fields.put("acquireId", sent.id());
+        fields.put(Requests.ACQUIRE_ID, sent);
         return fields;
     }
 

@@ -89,8 +89,8 @@ final class LockTurns {
     /** When the newest grant will end. Kept here because a login reply or an event may report that before the grant arrives. */
     private @Nullable LatestEnd latestEnd;
 
-    /** The id of the latest {@code acquireLock}. Each release carries it, so that a delayed release cannot end a later grant. */
-    private long acquireId;
+    /** The latest {@code acquireLock}. Each release carries its id, so that a delayed release cannot end a later grant. */
+    private Requests.@Nullable Request latestAcquire;
 
     /** For each pending request of {@link #onEnding}: the sequence number of the last call before it. */
     private final List<Long> ownEndArrivals = new ArrayList<>(0);
@@ -268,7 +268,7 @@ final class LockTurns {
     // Replies and events
 
     void onAcquiring(Requests.Request request) {
-        acquireId = request.id();
+        latestAcquire = request;
     }
 
     /** Records the grant for the current call. Returns whether it can go to the caller without a confirmation from the shard. */
@@ -474,7 +474,7 @@ final class LockTurns {
     }
 
     private Map<String, Object> withAcquireId(Map<String, Object> fields) {
-        fields.put("acquireId", acquireId);
+        fields.put(Requests.ACQUIRE_ID, latestAcquire == null ? 0L : latestAcquire);
         return fields;
     }
 

@@ -174,15 +174,15 @@ final class RequestPace {
 
     private void enqueue(Requests.Request request) {
         if (request.purpose() == Requests.Purpose.WORK) {
-            waiting.put(request.hasPriority() ? Long.MIN_VALUE + request.id() : request.id(), request);
+            waiting.put(request.hasPriority() ? Long.MIN_VALUE + request.serial() : request.serial(), request);
         } else {
-            urgent.put(request.id(), request);
+            urgent.put(request.serial(), request);
         }
     }
 
     /** Moves a request to the front if it is queued here, because a later one has begun to wait for it. */
     void onAwaited(Requests.Request request) {
-        if (waiting.remove(request.id(), request)) {
+        if (waiting.remove(request.serial(), request)) {
             enqueue(request);
             fillReserveSoon();
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state   | input                                      | next state
  * --------+--------------------------------------------+-----------------------------------
- * PENDING | the client is connected                    | SENT
+ * PENDING | the client is connected                    | SENT; if overtaken, with a new id
  * SENT    | the connection ends                        | PENDING
  * SENT    | a temporary refusal, such as a rate limit  | PENDING after a delay, if retried
  * SENT    | a reply that came out of turn (LockOrder)  | PENDING with a new id
@@ -47,6 +47,8 @@ final class Requests {
     /** A request, which is also the future for its own reply. The future completes on the event loop. */
     static final class Request extends CompletableFuture<Frame> {
         private long id;
+        private long serial;
+        private final @Nullable Request namedAcquire;
         private final String operation;
         private final Map<String, Object> frame;
         private String text = "";
@@ -66,6 +68,7 @@ final class Requests {
             this.purpose = purpose;
             this.operation = operation;
             this.frame = new LinkedHashMap<>(fields);
+            this.namedAcquire = fields.get(ACQUIRE_ID) instanceof Request acquire ? acquire : null;
             frame.put("op", operation);
             setId(id);
         }
@@ -73,11 +76,19 @@ final class Requests {
         private void setId(long newId) {
             id = newId;
             frame.put("id", id);
+            if (namedAcquire != null) {
+                frame.put(ACQUIRE_ID, namedAcquire.id);
+            }
             text = Frame.write(frame);
         }
 
         long id() {
             return id;
+        }
+
+        /** Orders the requests as they were submitted, whereas the id may change. */
+        long serial() {
+            return serial;
         }
 
         String operation() {
@@ -174,6 +185,9 @@ final class Requests {
         }
     }
 
+    /** The field that names an acquire. Callers set it to that {@link Request}, because its id may change until it is sent. */
+    static final String ACQUIRE_ID = "acquireId";
+
     /** The idempotent operations, which a new session may repeat. */
     private static final Set<String> REPEATABLE = Set.of(
             "acquireLock",
@@ -223,6 +237,7 @@ final class Requests {
     private final Map<Long, Request> byId = new HashMap<>();
     private NodeAbilities node = NodeAbilities.of(new Frame(Map.of()));
     private long lastId;
+    private long highestSentId;
     private long sendCount;
     private long roundTripMillis;
     private @Nullable LocksException endReason;
@@ -329,6 +344,7 @@ final class Requests {
 
     private Request submit(Request request) {
         if (endReason == null) {
+            request.serial = request.id;
             pending.add(request);
             byId.put(request.id, request);
             transmit(request);
@@ -375,6 +391,10 @@ final class Requests {
         if (!isDue || !connection.isLoggedIn()) {
             return false;
         }
+        // A shard that has dropped replies takes every lower id for a resent request, and would never execute this one.
+        if (!request.wasSent() && request.id < highestSentId) {
+            renumber(request);
+        }
         LocksException refusal = node.refusalOf(request.operation, request.frame, request.text);
         if (refusal != null) {
             request.undecided = refusal;
@@ -385,6 +405,7 @@ final class Requests {
             return false;
         }
         request.isInFlight = true;
+        highestSentId = Math.max(highestSentId, request.id);
         if (request.sends++ == 0) {
             request.sentMillis = scheduler.loop().nowMillis();
             request.sendNumber = ++sendCount;
@@ -431,14 +452,18 @@ final class Requests {
         boolean hasSucceeded = reply.number("errorCode") == 0;
         request.sends = 0;
         request.isInFlight = false;
-        byId.remove(request.id);
-        request.setId(nextId());
-        byId.put(request.id, request);
+        renumber(request);
         order.postpone(request);
         transmit(request);
         if (hasSucceeded) {
             request.complete(reply);
         }
+    }
+
+    private void renumber(Request request) {
+        byId.remove(request.id);
+        request.setId(nextId());
+        byId.put(request.id, request);
     }
 
     private void onUndecided(Request request, LocksException refusal, @Nullable RequestPace pace) {

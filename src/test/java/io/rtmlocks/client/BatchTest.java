@@ -45,6 +45,7 @@ class BatchTest {
     private int refusalsInARow;
     private long refusedMillis;
     private int done;
+    private long highestId;
 
     @BeforeEach
     void logIn() {
@@ -145,6 +146,9 @@ class BatchTest {
     }
 
     private void answer(JsonObject request) {
+        long id = request.getLong("id");
+        assertThat(id).as("an id that a shard could take for one with a dropped reply").isGreaterThanOrEqualTo(highestId);
+        highestId = id;
         if (List.of("releaseLock", "ping").contains(request.getString("op"))) {
             node.reply(request, Map.of());
         } else if (allowance < 1) {

@@ -71,7 +71,9 @@ class RequestPaceTest {
         node.loop.advance(2_999);
         assertThat(node.poll()).isNull();
         node.loop.advance(501);
-        assertThat(node.expect("setLock")).isEqualTo(refused);
+        JsonObject repeated = node.expect("setLock");
+        assertThat(repeated.getLong("id")).as("the release has overtaken it").isGreaterThan(refused.getLong("id"));
+        assertThat(repeated).isEqualTo(refused.put("id", repeated.getLong("id")));
     }
 
     @ParameterizedTest
