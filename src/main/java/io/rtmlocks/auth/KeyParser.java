@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import java.util.Map;
-import java.util.HashMap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
@@ -18,8 +16,10 @@ import java.security.KeyFactory;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -183,7 +183,8 @@ final class KeyParser {
         if (!json.containsKey("n") && !json.containsKey("x") && json.getValue("x5c") instanceof JsonArray chain) {
             return new Pem("CERTIFICATE", chain.isEmpty() ? "" : chain.getString(0)).publicKey();
         }
-        if ("oct".equals(json.getValue("kty")) || (json.getValue("crv") instanceof String curve && !CURVES.contains(curve))) {
+        if ("oct".equals(json.getValue("kty"))
+                || (json.getValue("crv") instanceof String curve && !CURVES.contains(curve))) {
             return null;
         }
         Map<String, Object> members = new HashMap<>(json.getMap());

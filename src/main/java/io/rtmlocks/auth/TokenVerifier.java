@@ -148,8 +148,9 @@ public final class TokenVerifier {
             parsed = JWSObject.parse(token.strip());
         } catch (ParseException | RuntimeException e) { // some malformed headers cause unchecked exceptions
             // The message can quote the header, and a stranger must not write into the log.
-            throw invalid("the token does not have three parts and a valid header: it must be a signed JSON Web Token whose"
-                    + " header follows RFC 7515, with alg and any kid as strings");
+            throw invalid(
+                    "the token does not have three parts and a valid header: it must be a signed JSON Web Token whose"
+                            + " header follows RFC 7515, with alg and any kid as strings");
         }
         // Nimbus supports unencoded content (RFC 7797), which a JSON Web Token must not have.
         if (parsed.getHeader().getCriticalParams() != null

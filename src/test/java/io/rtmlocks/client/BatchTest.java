@@ -147,7 +147,9 @@ class BatchTest {
 
     private void answer(JsonObject request) {
         long id = request.getLong("id");
-        assertThat(id).as("an id that a shard could take for one with a dropped reply").isGreaterThanOrEqualTo(highestId);
+        assertThat(id)
+                .as("an id that a shard could take for one with a dropped reply")
+                .isGreaterThanOrEqualTo(highestId);
         highestId = id;
         if (List.of("releaseLock", "ping").contains(request.getString("op"))) {
             node.reply(request, Map.of());
