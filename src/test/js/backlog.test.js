@@ -201,3 +201,93 @@ test(
     assert.equal(world.last.received.length, 257);
   }),
 );
+
+test(
+  "acquireOfAnInheritedLock_passesABatch_thatWasMadeBeforeTheLogin",
+  inWorld(async (world) => {
+    const page = await world.page();
+    await page.loggedIn();
+    const rtm = (await page.reload()).client();
+    watch([...batchOf(rtm), rtm.lock.acquireLock({ ...DOC, retry: true })]);
+    await world.time.advance(10);
+    await world.last.comeBack({ held: [{ ...DOC, fencingToken: 7 }] });
+    const lost = [];
+    rtm.addEventListener("lockLost", ({ cause }) => lost.push(cause));
+    await world.time.advance(10_100);
+    const ops = world.server.connections.flatMap(({ received }) => received).map(({ op }) => op);
+    assert.deepEqual([lost, ops.includes("releaseLock")], [[], false]);
+  }),
+);
+
+test(
+  "batchAfterALogout_doesNotReachTheNextSession",
+  inMemory(async ({ advance, alice }) => {
+    await alice.logout();
+    const outcomes = watch(times(BATCH, () => write(alice, { channel: "rows" })));
+    await alice.login();
+    await advance(100);
+    assert.deepEqual(outcomes(), [-10002]);
+  }),
+);
+
+const busyWithReads = (rtm) => watch(times(BATCH, () => rtm.storage.getChannelMetadata({ channel: "rows" })));
+
+test(
+  "removeChannel_followsAnEarlierListOfItsLocks",
+  inMemory(async ({ alice }) => {
+    await alice.lock.setLock(DOC);
+    busyWithReads(alice);
+    const [{ locks }] = await Promise.all([alice.lock.getLock({ channel: DOC.channel }), alice.removeChannel(DOC.channel)]);
+    assert.equal(locks.length, 1);
+  }),
+);
+
+test(
+  "releaseOfKeepLock_followsAnEarlierRemoval_pastALaterAcquire",
+  inMemory(async ({ advance, alice, ops }) => {
+    const stop = alice.lock.keepLock(DOC, nothing);
+    await advance(10);
+    ops();
+    watch(times(BATCH, () => alice.lock.getLock(DOC)));
+    watch([alice.lock.removeLock(DOC), alice.lock.acquireLock(DOC)]);
+    stop();
+    await advance(3000);
+    const changes = ops().filter((op) => /^(remove|release)/.test(op));
+    assert.deepEqual(changes, ["removeLock", "releaseLock"]);
+  }),
+);
+
+test(
+  "waitingRelease_isNotOvertakenByLaterCallsForItsLock",
+  inMemory(async ({ advance, alice, sent }) => {
+    busyWithReads(alice);
+    watch([alice.lock.acquireLock(ONE), alice.lock.releaseLock(DOC), alice.lock.removeLock(DOC)]);
+    await advance(3000);
+    const ops = sent.filter(({ channel }) => channel === DOC.channel).map(({ op }) => op);
+    assert.deepEqual(ops.slice(0, 3), ["acquireLock", "releaseLock", "removeLock"]);
+  }),
+);
+
+test(
+  "releaseOfAHeldLock_passesABatch",
+  inMemory(async ({ alice }) => {
+    const { signal } = await alice.lock.acquireLock(ONE);
+    busyWithReads(alice);
+    watch([alice.lock.releaseLock(DOC)]);
+    assert.ok(signal.aborted);
+  }),
+);
+
+test(
+  "query_listsTheRequestsOfABatch_onceEach",
+  inMemory(async (world) => {
+    await stuckBatch(world);
+    const locks = world.alice.locks(DOC.channel);
+    watch(times(3, (i) => locks.request(`${i}`, nothing)));
+    const { pending } = await locks.query();
+    assert.deepEqual(
+      pending.map(({ name }) => name),
+      ["0", "1", "2"],
+    );
+  }),
+);

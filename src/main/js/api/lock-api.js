@@ -190,6 +190,9 @@ export function createLockApi(session) {
       const ending = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
       if (ending && ending.cause !== "RELEASED") throw new LockLostError(ending, { result });
     } finally {
+      // Otherwise the release would begin a whole batch of writes without a pause.
+      const changesBegin = backlog.afterChanges(options);
+      if (changesBegin) await changesBegin;
       endTurn();
       claims.withdraw(claim);
       releaseRefusal = await claims.released(refs);
@@ -233,15 +236,16 @@ export function createLockApi(session) {
   /** @param {Ref} given */
   const releaseLock = (given) => {
     const locks = readReleases(given);
+    const release = () => claims.release(locks);
+    if (locks.length === 1) return backlog.run({ op: "releaseLock", fields: locks[0] }, release);
     locks.forEach(backlog.flush);
-    return claims.release(locks);
+    return release();
   };
 
   /** @param {Ref} given */
   const commitLock = (given) => {
     const fields = readCommit(given);
-    backlog.flush(fields);
-    return claims.commit(fields);
+    return backlog.run({ op: "commitLock", fields }, () => claims.commit(fields));
   };
 
   /** @param {Ref} channel */
@@ -252,8 +256,12 @@ export function createLockApi(session) {
 
   /** @param {Ref} given */
   const cancelAcquire = async (given) => {
-    const lock = readRequest("cancelAcquire", given);
-    backlog.flush(lock);
+    const fields = readRequest("cancelAcquire", given);
+    return backlog.run({ op: "cancelAcquire", fields }, () => cancel(fields));
+  };
+
+  /** @param {Ref} lock */
+  const cancel = async (lock) => {
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", lock).promise;
     return wasQueued ? { ...reply, cancelled: true } : reply;

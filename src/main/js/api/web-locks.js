@@ -19,11 +19,11 @@ import {
   forbidsRetry,
   requireFunction,
 } from "../base/errors.js";
-import { keyOf, lockRefOf } from "../base/lock-ref.js";
+import { keyOf, lockRefOf, locksIn, modeOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { STEAL, WEB_LOCK } from "../locks/claim-policies.js";
 import { isActive, isQueued } from "../locks/claim.js";
-/** @import { ClaimOptions } from "../base/internal.js" */
+/** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "../locks/claim.js" */
 /** @import { ChannelRef, Grant, LockListReply, LockMode } from "../rtm-locks.js" */
 /** @import { WebLock, WebLockFields, WebLockInfo, WebLocks } from "../rtm-locks.js" */
@@ -175,16 +175,27 @@ export function createWebLocks(
   /**
    * The requests that the service does not know yet. It lists a deferred one as its placeholder.
    * @param {ChannelRef} channel
+   * @param {Fields[]} unbegun the acquires that were in the backlog when the service was asked
    * @returns {WebLockInfo[]}
    */
-  function waitingHere(channel) {
+  function waitingHere(channel, unbegun) {
     const queued = claims.machine.claimsIn(channel).filter(isQueued);
-    return queued
-      .filter(({ state }) => !state.isDeferred)
-      .flatMap(({ request }) => {
-        const mode = request.isShared ? SHARED : EXCLUSIVE;
-        return request.refs.map(({ lockName: name }) => ({ name, mode, clientId: userId }));
-      });
+    const begun = queued.filter(({ state }) => !state.isDeferred);
+    const all = new Set([...begun.map(({ request }) => request.options), ...unbegun]);
+    return [...all].flatMap((options) => {
+      const mode = modeOf(options);
+      return locksIn(options).map(({ lockName: name }) => ({ name, mode, clientId: userId }));
+    });
+  }
+
+  /** @param {ChannelRef} fields */
+  async function listLocks(fields) {
+    const arriving = placeholders.arrivals();
+    if (arriving) await arriving;
+    const unbegun = backlog.acquiresIn(fields);
+    /** @type {LockListReply} */
+    const { locks } = await start("getLock", fields).promise;
+    return { locks, unbegun };
   }
 
   return (channel) => ({
@@ -209,11 +220,8 @@ export function createWebLocks(
 
     async query() {
       const fields = readRequest("getLock", { ...channel, withQueue: true });
-      backlog.flushChannel(fields);
-      const arriving = placeholders.arrivals();
-      if (arriving) await arriving;
-      /** @type {LockListReply} */
-      const { locks } = await start("getLock", fields).promise;
+      const needs = { op: "getLock", fields };
+      const { locks, unbegun } = await backlog.run(needs, () => listLocks(fields));
       /** @type {WebLockInfo[]} */
       const held = [];
       /** @type {WebLockInfo[]} */
@@ -226,7 +234,7 @@ export function createWebLocks(
           pending.push({ name, mode, clientId });
         }
       }
-      return { held, pending: [...pending, ...waitingHere(fields)] };
+      return { held, pending: [...pending, ...waitingHere(fields, unbegun)] };
     },
   });
 }

@@ -52,6 +52,14 @@ export function isOpenList(claim) {
   return isInTheWayOf(claim, (other) => other.arrival < claim.arrival || awaited.includes(other));
 }
 
+/** The first queued list of a lock that later claims may not overtake. @param {Lock} lock */
+export function firstClosedList({ claims }) {
+  // All lists that came after an active claim are open, so the search can stop at the first.
+  const activeArrival = claims.find(isActive)?.arrival ?? Infinity;
+  const list = claims.find(isQueuedList, (each) => each.rank > activeArrival || !isOpenList(each));
+  return list && !isOpenList(list) ? list : undefined;
+}
+
 /** Opens a list until the claims that are in its way now have finished. @param {Claim} list */
 export function reopen(list) {
   list.overtaking.opensLater = false;

@@ -36,7 +36,7 @@ import {
   takesTurns,
   waits,
 } from "./claim.js";
-import { isOpenList } from "./list-overtaking.js";
+import { firstClosedList, isList, isOpenList } from "./list-overtaking.js";
 import { isHeld, isQuiet, reindex } from "./lock-table.js";
 /** @import { AskingClaim, Claim, QueuedClaim } from "./claim.js" */
 /** @import { Lock } from "./lock-table.js" */
@@ -63,6 +63,8 @@ const isBorrowing = (claim) => claim.isBorrowing;
 const isQueuedBorrower = (claim) => isQueued(claim) && claim.isBorrowing;
 /** @type {Kind} */
 const needsOwnGrant = (claim) => isQueued(claim) && !claim.isBorrowing;
+/** @type {Kind} */
+const needsSingleGrant = (claim) => needsOwnGrant(claim) && !isList(claim);
 /** @type {Kind} */
 const couldBorrow = (claim) => needsOwnGrant(claim) && mayBorrow(claim);
 /** @type {Kind} */
@@ -141,10 +143,12 @@ export function blockerOf(claim) {
 const isUnblocked = (claim) => !blockerOf(claim);
 
 /** The first claim that waits for a grant of its own and cannot be overtaken. @param {Lock} lock */
-export const firstInLine = (lock) =>
-  /** @type {QueuedClaim | undefined} */ (
-    lock.claims.find(needsOwnGrant, (claim) => !isOpenList(claim))
-  );
+export function firstInLine(lock) {
+  const single = lock.claims.find(needsSingleGrant);
+  const list = firstClosedList(lock);
+  const isListFirst = list && (!single || byTurn(list, single) < 0);
+  return /** @type {QueuedClaim | undefined} */ (isListFirst ? list : single);
+}
 
 /** A queued claim that can start although the lock may not be quiet. @param {Lock} lock */
 function earlyStarterOf(lock) {

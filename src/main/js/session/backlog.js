@@ -5,23 +5,24 @@
  *
  * | a call | what happens | it is then |
  * | --- | --- | --- |
+ * | new | the client has logged out | begun, so that it fails |
  * | new | the app makes many calls without a pause | DUE |
- * | new | earlier calls are due, and it is not for a lock that the session owns | DUE |
+ * | new | earlier calls are due, and it is not the next call for a lock that the session owns | DUE |
  * | new | otherwise | in turn |
  * | DUE | the calls before it have left, a slice at a time | in turn |
  * | in turn | it has no time limit, its lock is new to the client, and many acquires are unsent | PARKED |
  * | in turn | otherwise | begun |
  * | PARKED | it is the oldest, and few acquires are unsent | begun |
  * | DUE, PARKED | a later call for one of its locks begins, or a flush | begun |
- * | DUE, PARKED | its signal aborts, or the client stops connecting | rejected |
+ * | DUE, PARKED | its signal aborts, or the client stops connecting (unless it frees a lock) | rejected |
  *
  * The calls for one lock begin in the order in which they were made, and so do those for one channel's storage. Whatever begins a call
  * without passing through here must call `flush` first.
  * @format
  */
 import { now, startTimer } from "../base/clock.js";
-import { channelKeyIn, channelKeyOf, keyOf, keysOf } from "../base/lock-ref.js";
-import { ignore, onAbort, reasonOf } from "../base/promises.js";
+import { channelKeyIn, channelKeyOf, keyOf, keysOf, overlap } from "../base/lock-ref.js";
+import { deferred, ignore, onAbort, reasonOf } from "../base/promises.js";
 import { Queue, bySerial } from "../base/queue.js";
 import { isStorageCall } from "../transport/lock-order.js";
 /** @import { Fields, Timer } from "../base/internal.js" */
@@ -34,6 +35,7 @@ const SLICE = 250;
 const CALLS_PER_FRAME = 4;
 /** How often parked calls look for room. Polling is necessary, because an abort makes room without a frame. */
 const POLL_MS = 100;
+const FREEING = ["releaseLock", "commitLock", "cancelAcquire"];
 
 /**
  * @typedef {object} Needs
@@ -50,25 +52,36 @@ const POLL_MS = 100;
  * @property {() => void} begin
  * @property {(error: unknown) => void} reject
  * @property {() => void} stopListening
+ * @property {import("../base/promises.js").Deferred<void>} [left] resolves when it leaves the backlog
  */
 
 /** @param {Fields} fields */
 const storageKeyOf = ({ channel, channelType }) => keyOf({ channel, channelType });
 
-/** The keys of a call's locks, and that of its channel if it uses the storage. @param {Needs} needs */
+/** A second key of a lock, for its calls other than acquires. @param {string} key */
+const changeKeyOf = (key) => `change\n${key}`;
+
+/** The keys of a call's locks, and that of its channel if it uses the storage or lists the locks. @param {Needs} needs */
 function keysOfCall(needs) {
-  const { fields } = needs;
+  const { op, fields } = needs;
+  if (op === "acquireLock") return keysOf(fields);
   const ofLocks = fields.lockName || fields.lockNames ? keysOf(fields) : [];
-  return isStorageCall(needs) ? [...ofLocks, storageKeyOf(fields)] : ofLocks;
+  const keys = [...ofLocks, ...ofLocks.map(changeKeyOf)];
+  if (isStorageCall(needs) || "storage" in fields) return [...keys, storageKeyOf(fields)];
+  return keys.length ? keys : [keyOf({ ...fields, lockName: "" })];
 }
+
+/** Whether a call ends a grant, and so must not overtake the storage calls of its channel. @param {{ op: string }} call */
+export const endsGrant = ({ op }) => op === "releaseLock" || op === "commitLock";
 
 /**
  * @param {object} client
  * @param {() => boolean} client.isCongested whether many acquires are waiting to be sent
  * @param {(fields: Fields) => boolean} client.owns whether the session has the lock
  * @param {(fields: Fields) => boolean} client.isInUse whether the session has or wants one of the locks
+ * @param {() => boolean} client.isEnded whether it refuses calls until the next login
  */
-export function createBacklog({ isCongested, owns, isInUse }) {
+export function createBacklog({ isCongested, owns, isInUse, isEnded }) {
   /** @type {Queue<Call>} */
   const due = new Queue(bySerial);
   /** @type {Queue<Call>} */
@@ -76,6 +89,8 @@ export function createBacklog({ isCongested, owns, isInUse }) {
   /** The latest waiting call for each key. @type {Map<string, Call>} */
   const latest = new Map();
   let lastSerial = 0;
+  /** The call that is beginning right now. @type {Call | undefined} */
+  let current;
   /** Counts the calls that the app has made without a pause. @type {{ ofOwnLocks: number, others: number } | undefined} */
   let burst;
   /** @type {Timer} */
@@ -85,16 +100,20 @@ export function createBacklog({ isCongested, owns, isInUse }) {
   /** @param {string[]} keys */
   const latestOf = (keys) => /** @type {Call[]} */ (keys.map((key) => latest.get(key)).filter(Boolean));
 
+  /** The latest calls that a release must not overtake: storage calls, and changes of its lock (lock-order.js). @param {Fields} ref */
+  const latestChangesOf = (ref) => (latest.size ? latestOf([...keysOf(ref).map(changeKeyOf), storageKeyOf(ref)]) : []);
+
   /** @param {Needs} needs */
   const mustPark = ({ isPatient, fields }) => isPatient && (parked.size > 0 || isCongested()) && !isInUse(fields);
 
   const mayUnpark = () => parked.size > 0 && !isCongested();
 
-  /** @param {Fields} fields @param {string[]} keys */
-  function mustPause(fields, keys) {
+  /** @param {Needs} needs @param {Call[]} earlier the calls that it must not overtake */
+  function mustPause({ op, fields }, earlier) {
     if (!burst) queueMicrotask(() => (burst = undefined));
     burst ??= { ofOwnLocks: 0, others: 0 };
-    if (owns(fields) && !latest.has(keys[0])) return ++burst.ofOwnLocks > BURST_MAX;
+    const isOwnLock = FREEING.includes(op) ? isInUse(fields) : owns(fields);
+    if (isOwnLock && !earlier.length) return ++burst.ofOwnLocks > BURST_MAX;
     return ++burst.others > BURST_MAX || due.size > 0;
   }
 
@@ -104,6 +123,7 @@ export function createBacklog({ isCongested, owns, isInUse }) {
     parked.delete(call);
     call.earlier = undefined;
     call.stopListening();
+    call.left?.resolve();
     for (const key of call.keys) if (latest.get(key) === call) latest.delete(key);
   }
 
@@ -124,12 +144,15 @@ export function createBacklog({ isCongested, owns, isInUse }) {
       // Beginning a call can run code of the app, which may have flushed the next one.
       if (!call.earlier) continue;
       remove(call);
+      const outer = current;
+      current = call;
       try {
         if (call.needs.signal?.aborted) throw reasonOf(call.needs.signal);
         call.begin();
       } catch (error) {
         call.reject(error);
       }
+      current = outer;
     }
     setTimer();
   }
@@ -175,11 +198,13 @@ export function createBacklog({ isCongested, owns, isInUse }) {
      * @returns {Promise<T>}
      */
     run(needs, start) {
+      if (isEnded()) return start();
       const { fields, signal } = needs;
       const keys = keysOfCall(needs);
-      const isDue = mustPause(fields, keys);
+      const earlier = latestOf(endsGrant(needs) ? [...keys, storageKeyOf(fields)] : keys);
+      const isDue = mustPause(needs, earlier);
       if (!isDue && !mustPark(needs)) {
-        flushKeys(keys);
+        if (earlier.length) begin(earlier);
         return start();
       }
       return new Promise((resolve, reject) => {
@@ -189,7 +214,7 @@ export function createBacklog({ isCongested, owns, isInUse }) {
           serial: ++lastSerial,
           needs,
           keys,
-          earlier: latestOf(keys),
+          earlier,
           begin: () => resolve(start(calledAt)),
           reject,
           stopListening: signal ? onAbort(signal, () => abort(call, signal)) : ignore,
@@ -207,10 +232,25 @@ export function createBacklog({ isCongested, owns, isInUse }) {
     /** Begins the calls for these locks. @param {Fields} ref */
     flush: (ref) => flushKeys(keysOf(ref)),
 
-    /** Begins the calls that a release must not overtake: storage calls, and changes of its lock (lock-order.js). @param {Fields} ref */
+    /** Begins the calls that a release must not overtake. @param {Fields} ref */
     flushChanges(ref) {
-      const calls = latest.size ? latestOf([...keysOf(ref), storageKeyOf(ref)]) : [];
-      begin(calls.filter(({ needs }) => needs.op !== "acquireLock"));
+      // If the release itself has waited here, the remaining calls were made after it.
+      const hasWaited = current && endsGrant(current.needs) && overlap(current.needs.fields, ref);
+      if (!hasWaited) begin(latestChangesOf(ref));
+    },
+
+    /** Waits for those calls instead, if there are any. @param {Fields} ref */
+    afterChanges(ref) {
+      const departures = latestChangesOf(ref).map((call) => (call.left ??= deferred()).promise);
+      return departures.length ? Promise.all(departures) : undefined;
+    },
+
+    /** The options of the acquires that are waiting for locks of a channel. @param {Fields} channel */
+    acquiresIn(channel) {
+      const channelKey = channelKeyOf(channel);
+      const all = [...parked.list(), ...due.list()].map(({ needs }) => needs);
+      const acquires = all.filter(({ op, signal }) => op === "acquireLock" && !signal?.aborted);
+      return acquires.map(({ fields }) => fields).filter((fields) => channelKeyOf(fields) === channelKey);
     },
 
     /** Begins all calls for a channel. @param {Fields} channel */
@@ -222,9 +262,10 @@ export function createBacklog({ isCongested, owns, isInUse }) {
     /** Begins the calls that have a time limit, because the client is about to go. */
     flushImpatient: () => begin(due.list().filter(({ needs }) => !needs.isPatient)),
 
-    /** Rejects all calls. @param {(op: string) => unknown} errorOf */
+    /** Rejects the calls. Those that free a lock stay, unless the session is over. @param {(op: string) => unknown} errorOf */
     fail(errorOf) {
       for (const call of [...parked.list(), ...due.list()]) {
+        if (FREEING.includes(call.needs.op) && !isEnded()) continue;
         remove(call);
         call.reject(errorOf(call.needs.op));
       }

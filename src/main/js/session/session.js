@@ -25,7 +25,7 @@ import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
 import { objectionTo } from "../transport/node-abilities.js";
 import { createRequests } from "../transport/requests.js";
-import { createBacklog } from "./backlog.js";
+import { createBacklog, endsGrant } from "./backlog.js";
 import { createEarlyRequests } from "./early-requests.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
@@ -147,6 +147,7 @@ export function createSession(options, emit) {
     isCongested: requests.isCongested,
     owns: (fields) => !!claims.machine.tokenOf(/** @type {Ref} */ (fields)),
     isInUse: (fields) => locksIn(fields).some((lock) => claims.machine.has(lock) || inherited.has(lock)),
+    isEnded: () => isEnded,
   });
   const subscriptions = createSubscriptions({
     start,
@@ -281,6 +282,8 @@ export function createSession(options, emit) {
     loginReply = reply;
     subscriptions.onLogin();
     unanswered.forEach(requests.transmit);
+    // An inherited lock or wait is given up unless its call begins in time.
+    for (const lock of [...(reply.held ?? []), ...(reply.waiting ?? [])].filter(inherited.has)) backlog.flush(lock);
     endLoginWait()?.resolve(deepCopy(reply));
     queueMicrotask(() => isEnded || tellAll(listeners.authorized));
   }
@@ -482,7 +485,7 @@ export function createSession(options, emit) {
   function start(op, fields, more) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
-    if (op === "releaseLock" || op === "commitLock") backlog.flushChanges(fields);
+    if (endsGrant({ op })) backlog.flushChanges(fields);
     // Connect on demand. If the login fails before `request` is created, as in a runtime without WebSocket, `onState` cannot fail the
     // request, so do that here.
     if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
