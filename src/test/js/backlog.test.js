@@ -291,3 +291,37 @@ test(
     );
   }),
 );
+
+const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
+
+/** Each makes its calls with `loop`. */
+const LOOPS = {
+  releaseLock: (rtm, loop) => loop((i) => rtm.lock.releaseLock(row(i))),
+  commitLock: (rtm, loop) => loop((i) => rtm.lock.commitLock({ ...row(i), storage: [{ key: "k", value: "v" }] })),
+  cancelAcquire: (rtm, loop) => loop((i) => rtm.lock.cancelAcquire({ ...DOC, lockName: `${i}` })),
+  acquireAndRelease: (rtm, loop) => loop((i) => Promise.all([acquire(rtm, i), rtm.lock.releaseLock(row(i))])),
+  async writesInsideWithLock(rtm, loop, connection) {
+    watch([rtm.lock.withLock(ONE, () => loop(() => write(rtm, { channel: DOC.channel })))]);
+    await connection.grant(connection.expect("acquireLock"), 7);
+  },
+  webLocksAndAQuery(rtm, loop) {
+    const locks = rtm.locks(DOC.channel);
+    loop((i) => locks.request(`${i}`, nothing));
+    watch([locks.query()]);
+  },
+};
+
+for (const [name, run] of Object.entries(LOOPS)) {
+  test(
+    `${name}_leavesTheRestOfALoopForLaterTasks`,
+    inWorld(async (world, context) => {
+      const rtm = await (await world.page()).loggedIn();
+      // A request is serialized when it begins, even if it cannot be sent yet.
+      const { mock } = context.mock.method(JSON, "stringify");
+      await run(rtm, (call) => void watch(times(2 * BATCH, call)), world.last);
+      await turn();
+      const begun = new Set(mock.calls.map((call) => call.arguments[0]?.id).filter(Boolean)).size;
+      assert.ok(begun > 0 && begun < 2 * BATCH, `${begun} requests`);
+    }),
+  );
+}

@@ -14,8 +14,6 @@ await inspector.post("Profiler.enable");
 await inspector.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
 // The engine counts only in modules that it loads from here on.
 const { DOC, inMemory } = await import("./support/in-memory.js");
-const { inWorld } = await import("./support/page.js");
-const { turn } = await import("./support/scripted-server.js");
 
 const [SMALL, LARGE] = [1200, 3600];
 const GROWTH_MAX = 1.25;
@@ -29,13 +27,6 @@ async function takeWork() {
   const { result } = await inspector.post("Profiler.takePreciseCoverage");
   const scripts = result.filter(({ url }) => /main\/js\/(?!testing)/.test(url));
   return scripts.flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges)).reduce((sum, { count }) => sum + count, 0);
-}
-
-/** How often these functions have run since the counters were last read. */
-async function takeCallsOf(...names) {
-  const { result } = await inspector.post("Profiler.takePreciseCoverage");
-  const named = result.flatMap(({ functions }) => functions).filter(({ functionName }) => names.includes(functionName));
-  return named.reduce((sum, { ranges }) => sum + ranges[0].count, 0);
 }
 
 async function workPerCall(context, count, call, prepare = nothing) {
@@ -101,38 +92,3 @@ test("queuingAListOfLocks_costsTheSameForEachCall", async (context) => {
   }
   assert.ok(perCall[1] < GROWTH_MAX * perCall[0], `${perCall} steps for each call`);
 });
-
-const write = (rtm) => rtm.storage.setChannelMetadata({ channel: DOC.channel, data: [{ key: "k", value: "v" }] });
-const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
-
-/** Each makes its calls with `loop`. */
-const LOOPS = {
-  releaseLock: (rtm, loop) => loop((i) => rtm.lock.releaseLock(row(i))),
-  commitLock: (rtm, loop) => loop((i) => rtm.lock.commitLock({ ...row(i), storage: [{ key: "k", value: "v" }] })),
-  cancelAcquire: (rtm, loop) => loop((i) => rtm.lock.cancelAcquire({ ...DOC, lockName: `${i}` })),
-  acquireAndRelease: (rtm, loop) => loop((i) => Promise.all([acquire(rtm, i), rtm.lock.releaseLock(row(i))])),
-  writesInsideWithLock: (rtm, loop) => rtm.lock.withLock(ONE, () => loop(() => write(rtm))),
-  webLocksAndAQuery(rtm, loop) {
-    const locks = rtm.locks(DOC.channel);
-    loop((i) => locks.request(`${i}`, nothing));
-    locks.query().catch(nothing);
-  },
-};
-
-for (const [name, run] of Object.entries(LOOPS)) {
-  test(
-    `${name}_leavesMostOfALoopForLaterTasks`,
-    inWorld(async (world) => {
-      const rtm = await (await world.page()).loggedIn();
-      const loop = (call) => {
-        for (let i = 0; i < LARGE; i++) call(i).catch(nothing);
-      };
-      takeWork();
-      run(rtm, loop)?.catch(nothing);
-      if (name === "writesInsideWithLock") await world.last.grant(world.last.expect("acquireLock"), 7);
-      await turn();
-      const begun = await takeCallsOf("textOf", "createClaim");
-      assert.ok(begun > 0 && begun < LARGE, `${begun} requests and claims`);
-    }),
-  );
-}

@@ -10,7 +10,7 @@
  */
 import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, forbidsRetry, refusal } from "../base/errors.js";
-import { channelKeyOf, channelRefOf, keyOf, locksIn } from "../base/lock-ref.js";
+import { channelKeyOf, channelRefOf, keyOf, lockOfKey, locksIn } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
@@ -283,7 +283,7 @@ export function createSession(options, emit) {
     subscriptions.onLogin();
     unanswered.forEach(requests.transmit);
     // An inherited lock or wait is given up unless its call begins in time.
-    for (const lock of [...(reply.held ?? []), ...(reply.waiting ?? [])].filter(inherited.has)) backlog.flush(lock);
+    for (const key of inherited.keys()) backlog.flush(lockOfKey(key));
     endLoginWait()?.resolve(deepCopy(reply));
     queueMicrotask(() => isEnded || tellAll(listeners.authorized));
   }
