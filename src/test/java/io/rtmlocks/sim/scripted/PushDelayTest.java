@@ -88,7 +88,7 @@ class PushDelayTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
-    void busyHalls_togetherTakeAQuarterOfTheThread(int count) {
+    void busyHalls_togetherTakeHalfOfTheThread(int count) {
         List<Room> halls = IntStream.range(0, count)
                 .mapToObj(i -> new Room("hall" + i, HALL, true))
                 .toList();
@@ -96,7 +96,7 @@ class PushDelayTest {
         changeForTwoSeconds(10, MILLI / 2, halls);
 
         int busyMillis = halls.stream().mapToInt(hall -> hall.frames).sum() / 2;
-        assertThat(busyMillis).isBetween(450, 650);
+        assertThat(busyMillis).isBetween(950, 1_150);
     }
 
     @Test
