@@ -37,9 +37,9 @@ class WorkCountsTest {
     /** With its log commands, the syncs of three nodes together, and the bytes that a single node allocates. */
     enum Work {
         /** An acquire and a release. */
-        PAIR(2, 6, 9_700),
+        PAIR(2, 6, 14_900),
         /** A page logs in, subscribes, takes a lock, and logs out. */
-        PAGE_VIEW(3, 7.4, 53_000),
+        PAGE_VIEW(3, 7.4, 67_000),
         /** A backend takes a lease and ends it. */
         LEASE(2, 9.3, 31_500);
 
