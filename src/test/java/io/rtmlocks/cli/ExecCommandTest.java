@@ -510,7 +510,9 @@ class ExecCommandTest {
             ScriptedGateway gateway = new ScriptedGateway(vertx, frame -> {});
             CompletableFuture<Integer> status =
                     execAt(gateway, "--token=once", echoTo("started", "x") + "; exec sleep 600");
-            gateway.reply(gateway.nextFrame(Duration.ofSeconds(60)), JsonObject.of("fencingToken", 7, "ttl", 5, "mode", "exclusive"));
+            gateway.reply(
+                    gateway.nextFrame(Duration.ofSeconds(60)),
+                    JsonObject.of("fencingToken", 7, "ttl", 5, "mode", "exclusive"));
             awaitFile("started");
 
             gateway.hangUp(CloseCode.TOKEN_REFUSED);
