@@ -5,7 +5,6 @@ import io.rtmlocks.cli.RootCommand;
 import io.rtmlocks.cli.process.NativeText;
 import io.rtmlocks.config.LogSettings;
 import java.io.FileDescriptor;
-import java.io.InputStream;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine;
@@ -49,11 +48,6 @@ public final class Main {
      * @param environment the variables that the commands read instead of those of the process
      */
     public static CommandLine commandLine(Map<String, String> environment) {
-        return commandLine(environment, System.in);
-    }
-
-    /** Creates all commands, with another standard input. */
-    public static CommandLine commandLine(Map<String, String> environment, InputStream in) {
-        return new RootCommand(environment, in).commandLine("");
+        return new RootCommand(environment, System.in).commandLine("");
     }
 }

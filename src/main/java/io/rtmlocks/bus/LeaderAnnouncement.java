@@ -41,12 +41,6 @@ public record LeaderAnnouncement(
         streams = List.copyOf(streams);
     }
 
-    /** Creates the announcement of a shard that is not full and has no blocked users. */
-    public LeaderAnnouncement(
-            int shard, String bootstrapId, int term, String leader, List<StreamPosition> streams, int version) {
-        this(shard, bootstrapId, term, leader, streams, version, 0, false, false);
-    }
-
     /** @return null if the leader does not have that stream */
     public @Nullable StreamPosition positionOf(String gateway, long stream) {
         return streams.stream()

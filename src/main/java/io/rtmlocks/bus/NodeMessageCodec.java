@@ -81,7 +81,7 @@ final class NodeMessageCodec {
         } catch (BadMessageException | RuntimeException e) {
             // Expected: anything can arrive over the network. A failed decoding changes no state, so it is safe to
             // continue.
-            LogEvent.MESSAGE_UNREADABLE.on(LOG).setCause(e).log();
+            LogEvent.MESSAGE_UNREADABLE.log(LOG, e);
         }
         DROPPED_COUNT.increment();
         return List.of();

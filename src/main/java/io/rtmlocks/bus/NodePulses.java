@@ -167,7 +167,7 @@ public final class NodePulses {
         for (String relay : nodes.addresses()) {
             int version = Math.min(nodes.versionFor(node), nodes.versionFor(relay));
             if (!relay.equals(node) && links.canCarryDetour(relay, nowMillis)) {
-                byte[] pulse = NodeMessageCodec.encode(List.of(new Pulse(bus.nodeAddress(), false, relay)), version);
+                byte[] pulse = NodeMessageCodec.encode(List.of(new Pulse(bus.nodeAddress(), false, relay, 0)), version);
                 send(relay, new RelayedBundle(addressOf(node), pulse).encode());
             }
         }

@@ -147,11 +147,7 @@ final class Outbox {
                 }
             });
         } catch (IllegalStateException e) {
-            LogEvent.MESSAGE_LOST
-                    .on(LOG)
-                    .addKeyValue("node", receiver)
-                    .setCause(e)
-                    .log();
+            LogEvent.MESSAGE_LOST.log(LOG, "node", receiver, e);
         }
     }
 }

@@ -11,10 +11,6 @@ package io.rtmlocks.bus;
  */
 public record Pulse(String node, boolean isReceiverUnheard, String relay, long latestProbe) implements NodeMessage {
 
-    public Pulse(String node, boolean isReceiverUnheard, String relay) {
-        this(node, isReceiverUnheard, relay, 0);
-    }
-
     @Override
     public void deliver(NodeBus bus) {
         bus.pulses().onPulse(this);

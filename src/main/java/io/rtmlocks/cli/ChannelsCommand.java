@@ -21,16 +21,11 @@ import picocli.CommandLine.Parameters;
             "Lists and removes the channels of a running service, and deletes their storage.",
             AdminApiOptions.MISSING_SHARD_HELP
         })
-final class ChannelsCommand extends ConsoleCommand implements Runnable {
+final class ChannelsCommand extends CommandGroup {
     private static final String LAST_USE_HELP =
             "Owners, waiters, subscribers, reads and writes count as use, and so do a restore and the upgrade from 1.4.0"
                     + " or earlier. The recorded time can miss up to ten minutes of reads and subscribers, so --unused-for"
                     + " adds that much to its time.";
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: list, remove, prune or delete-storage");
-    }
 
     /** The options that select channels. */
     static final class Filter extends ListFilter {

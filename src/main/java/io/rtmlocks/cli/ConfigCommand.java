@@ -24,13 +24,8 @@ import picocli.CommandLine.Option;
 
 /** The commands {@code config default}, {@code config check} and {@code config show}. */
 @Command(name = "config", description = "Prints or checks the configuration.")
-final class ConfigCommand extends ConsoleCommand implements Runnable {
+final class ConfigCommand extends CommandGroup {
     private static final String DEFAULT_FILE_RESOURCE = "/conf/rtm-locks.yaml";
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: default, check or show");
-    }
 
     @Command(name = "default", description = "Prints a configuration file that documents every setting.")
     void printDefault() throws IOException {

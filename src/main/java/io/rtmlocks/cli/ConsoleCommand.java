@@ -68,7 +68,7 @@ abstract class ConsoleCommand {
 
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli
-    private CommandSpec spec;
+    CommandSpec spec;
 
     /** The command line of the whole program. */
     CommandLine root() {

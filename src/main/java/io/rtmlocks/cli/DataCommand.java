@@ -20,18 +20,13 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code data check}, {@code data backup} and {@code data restore}. */
 @Command(name = "data", description = "Checks, backs up and restores the data folder of a node.")
-final class DataCommand extends ConsoleCommand implements Runnable {
+final class DataCommand extends CommandGroup {
     private static final String START_NODE =
             "Start the node: it will fetch the damaged data from the other nodes. If most copies of a shard are damaged,"
                     + " stop all nodes instead, and run 'data restore' on all their folders.";
     private static final String EMPTY_FOLDER =
             "Start the node with an empty folder: it will fetch all data from the other nodes.";
     private static final String USE_BACKUP = "Restore a backup: there is no other copy of the damaged data.";
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: check, backup or restore");
-    }
 
     @Command(
             name = "check",

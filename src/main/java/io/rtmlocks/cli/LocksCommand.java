@@ -31,17 +31,12 @@ import picocli.CommandLine.TypeConversionException;
             "Lists, shows, watches, revokes and prunes the locks of a running service.",
             AdminApiOptions.MISSING_SHARD_HELP
         })
-final class LocksCommand extends ConsoleCommand implements Runnable {
+final class LocksCommand extends CommandGroup {
     private static final String CREATOR_HELP =
             "Only the permanent locks that this user has created, or made permanent with setLock.";
     private static final String FILTER_HELP =
             "--match takes CHANNEL/LOCK. --contains searches a lock's channel, name and owner, and the user who has"
                     + " leased it. A lock is used when it is set, owned or waited for.";
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: list, show, watch, revoke or prune");
-    }
 
     static final class PositiveIntegerConverter implements ITypeConverter<Integer> {
         @Override

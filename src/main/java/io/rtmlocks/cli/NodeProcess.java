@@ -129,7 +129,7 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
     private static void logBlocked(Thread blocked) {
         Exception stack = new IllegalStateException(blocked.getName() + " is blocked here");
         stack.setStackTrace(blocked.getStackTrace());
-        LogEvent.EVENT_LOOP_BLOCKED.on(LOG).setCause(stack).log();
+        LogEvent.EVENT_LOOP_BLOCKED.log(LOG, stack);
     }
 
     private int reportStartFailure(ExecutionException failure) {
@@ -143,7 +143,7 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
         if (!problems.isEmpty()) {
             return reportPortProblems(problems);
         }
-        LogEvent.NODE_START_FAILED.on(LOG).setCause(failure).log();
+        LogEvent.NODE_START_FAILED.log(LOG, failure);
         return ExitStatus.FAILED;
     }
 
@@ -163,12 +163,14 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
         }
         config.timeWarnings().forEach(warning -> LogEvent.TIMES_DO_NOT_FIT.log(LOG, "why", warning));
         logDataFolder(config.data());
-        LogEvent.NODE_SERVES
-                .on(LOG)
-                .addKeyValue("node", config.node().name())
-                .addKeyValue("port", node.httpPort())
-                .addKeyValue("login", config.auth().mode())
-                .log();
+        LogEvent.NODE_SERVES.log(
+                LOG,
+                "node",
+                config.node().name(),
+                "port",
+                node.httpPort(),
+                "login",
+                config.auth().mode());
     }
 
     private void printReady(Config config, Node node) {
@@ -227,7 +229,7 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
         try {
             await(vertx.close(), CLOSE_TIMEOUT_SECONDS);
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
-            LogEvent.CLOSE_FAILED.on(LOG).setCause(e).log();
+            LogEvent.CLOSE_FAILED.log(LOG, e);
         }
     }
 

@@ -19,16 +19,11 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code nodes list} and {@code nodes remove}. They use the administration API of a node. */
 @Command(name = "nodes", description = "Lists the nodes of a running cluster, and removes one.")
-final class NodesCommand extends ConsoleCommand implements Runnable {
+final class NodesCommand extends CommandGroup {
     private static final int POLL_MILLIS = 1_000;
 
     /** After this many polls without progress, the removal is requested again, because the nodes may have forgotten it or now refuse it. */
     private static final int IDLE_POLLS_MAX = 10;
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: list or remove");
-    }
 
     @Command(
             name = "list",

@@ -11,12 +11,7 @@ import org.jspecify.annotations.Nullable;
  * come from clients. Line breaks, control characters and characters that change the direction of writing are escaped as in a JSON string,
  * so they can neither forge a line nor control the terminal, and JSON keeps its meaning. Thread-safe.
  */
-final class Output {
-    private final PrintWriter writer;
-
-    Output(PrintWriter writer) {
-        this.writer = writer;
-    }
+record Output(PrintWriter writer) {
 
     /** Escapes a text for printing. This is idempotent. */
     static String escaped(String text) {

@@ -27,15 +27,10 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code token create} and {@code token check}. */
 @Command(name = "token", description = "Creates and checks login tokens.")
-final class TokenCommand extends ConsoleCommand implements Runnable {
+final class TokenCommand extends CommandGroup {
     private static final String NO_KEY =
             "Cannot check the token without a key for auth.algorithms. Pass the configuration of the nodes with --config, or set "
                     + ConfigKey.AUTH_HMAC_SECRET.environmentVariable() + " to their secret.";
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: create or check");
-    }
 
     /** The claims of a new token, and the key that signs it. */
     static final class NewToken extends ConsoleCommand {

@@ -23,17 +23,12 @@ import picocli.CommandLine.Parameters;
             "Finds the users who use the most, signs one out, and lifts blocks.",
             AdminApiOptions.MISSING_SHARD_HELP
         })
-final class UsersCommand extends ConsoleCommand implements Runnable {
+final class UsersCommand extends CommandGroup {
 
     private static final List<String> USAGE_HEADS =
             List.of("USER", "SESSIONS", "LOCKS", "WAITING", "BYTES", "WORK", "REFUSED", "NEAREST LIMIT");
     private static final List<String> BLOCK_HEADS =
             List.of("USER", "SIGNED OUT", "BANNED UNTIL", "BLOCK ENDS", "BY", "REASON");
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: list, show, sign-out, blocked or unblock");
-    }
 
     @Command(
             name = "list",

@@ -12,15 +12,10 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code webhooks refused}, {@code skip} and {@code resend}, over the administration API. */
 @Command(name = "webhooks", description = "Shows the events that a receiver keeps refusing, and skips or resends one.")
-final class WebhooksCommand extends ConsoleCommand implements Runnable {
+final class WebhooksCommand extends CommandGroup {
 
     private static final List<String> HEADS =
             List.of("WEBHOOK", "ID", "TIME", "TYPE", "CHANNEL", "LOCK", "ATTEMPTS", "WAITING", "PROBLEM");
-
-    @Override
-    public void run() {
-        throw usageError("Missing command: refused, skip or resend");
-    }
 
     @Command(
             name = "refused",

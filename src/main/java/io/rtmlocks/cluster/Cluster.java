@@ -326,7 +326,7 @@ public final class Cluster extends VerticleBase {
             }
         } catch (BadMessageException e) {
             droppedReports.incrementAndGet();
-            LogEvent.REPORT_UNREADABLE.on(LOG).setCause(e).log();
+            LogEvent.REPORT_UNREADABLE.log(LOG, e);
         }
         // A starting node does not wait for a tick, and neither do the others for its answer.
         boolean hasNews = state.hasNews();

@@ -8,19 +8,12 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Derives a {@link ClusterHealth} from the reports of one moment. Pure. */
-final class HealthRules {
-
-    private final String self;
-    private final ClusterMap map;
-    private final Map<String, Health> byNode;
-
-    /** @param byNode the health of this node, and of those with which it has recently exchanged reports in both directions */
-    HealthRules(String self, ClusterMap map, Map<String, Health> byNode) {
-        this.self = self;
-        this.map = map;
-        this.byNode = Map.copyOf(byNode);
-    }
+/**
+ * Derives a {@link ClusterHealth} from the reports of one moment. Pure.
+ *
+ * @param byNode the health of this node, and of those with which it has recently exchanged reports in both directions
+ */
+record HealthRules(String self, ClusterMap map, Map<String, Health> byNode) {
 
     ClusterHealth evaluate() {
         return new ClusterHealth(mostServedShards(), isConfirmed(), stopProblem(node -> true));

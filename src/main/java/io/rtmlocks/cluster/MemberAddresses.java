@@ -6,8 +6,6 @@ import io.rtmlocks.config.HostAddress;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,23 +26,13 @@ import java.util.stream.Stream;
 record MemberAddresses(
         ClusterSettings cluster, Function<String, List<InetAddress>> resolver, Supplier<List<InetAddress>> machine) {
     MemberAddresses(ClusterSettings cluster) {
-        this(cluster, MemberAddresses::resolve, MemberAddresses::addressesOfThisMachine);
+        this(cluster, MemberAddresses::resolve, HostAddress::allOfThisMachine);
     }
 
     private static List<InetAddress> resolve(String host) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            return List.of();
-        }
-    }
-
-    private static List<InetAddress> addressesOfThisMachine() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .toList();
-        } catch (SocketException e) {
             return List.of();
         }
     }

@@ -106,12 +106,8 @@ public final class Membership implements MemberSource {
         } catch (IOException | UnusablePemException e) {
             return Future.failedFuture(e);
         }
-        LogEvent.NODE_JOINING
-                .on(LOG)
-                .addKeyValue("members", settings.members())
-                .addKeyValue("address", settings.host())
-                .addKeyValue("listensOn", listenHost)
-                .log();
+        LogEvent.NODE_JOINING.log(
+                LOG, "members", settings.members(), "address", settings.host(), "listensOn", listenHost);
         configureBus(options, listenHost, busPort);
         JoinAuthenticator authenticator = new JoinAuthenticator(settings);
         authenticator.requireVersion(requiredVersion);

@@ -12,8 +12,6 @@ import java.util.List;
  */
 public record NodeAddresses(List<String> own, List<String> listed) {
 
-    public static final NodeAddresses NONE = new NodeAddresses(List.of(), List.of());
-
     public NodeAddresses {
         own = List.copyOf(own);
         listed = List.copyOf(listed);

@@ -8,7 +8,6 @@ import java.net.SocketException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Classifies and formats the hosts in the settings, which can be IP addresses or names, and lists the addresses of this machine. Names are
@@ -36,19 +35,21 @@ public final class HostAddress {
      * physical interfaces before those of containers.
      */
     static List<String> ofThisMachine() {
-        return interfaces()
-                .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
-                .flatMap(NetworkInterface::inetAddresses)
+        return allOfThisMachine().stream()
                 .filter(each -> each instanceof Inet4Address && !each.isLoopbackAddress() && !each.isLinkLocalAddress())
                 .map(InetAddress::getHostAddress)
                 .toList();
     }
 
-    private static Stream<NetworkInterface> interfaces() {
+    /** All addresses of this machine, sorted by the index of their interface. */
+    public static List<InetAddress> allOfThisMachine() {
         try {
-            return NetworkInterface.networkInterfaces();
+            return NetworkInterface.networkInterfaces()
+                    .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .toList();
         } catch (SocketException e) {
-            return Stream.empty();
+            return List.of();
         }
     }
 

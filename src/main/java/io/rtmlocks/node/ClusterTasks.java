@@ -19,6 +19,7 @@ import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,7 +105,8 @@ final class ClusterTasks {
                 node.bus(),
                 node.clocks(),
                 replicas::get,
-                bootstrap.encode());
+                bootstrap.encode(),
+                new ConcurrentHashMap<>());
         bootstrappedShards.stream().forEach(shard -> node.bus().shared().setBootstrapId(shard, bootstrap.id()));
         node.shards().host(bootstrappedShards.stream(), logFactory).onFailure(ClusterTasks::onNotHosted);
     }
@@ -114,7 +116,7 @@ final class ClusterTasks {
      * restart would try again.
      */
     private static void onNotHosted(Throwable failure) {
-        LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
+        LogEvent.SHARDS_NOT_HOSTED.log(LOG, failure);
         Failures.endProcess("the replicas on this node failed to start", failure);
     }
 

@@ -35,7 +35,6 @@ import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -75,10 +74,8 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         this.state = readOrCreate(stored, config.cluster());
         checkState(disk, config.cluster());
         if (stored.state().getOrDefault(NodeState.RECOVERY_KEY, new byte[0]).length > 0) {
-            throw new StorageException(
-                    "an earlier release was stopped while it recovered shards in " + disk
-                            + ": start it once more to finish that, or run 'data restore' on the latest folder in set-aside",
-                    null);
+            throw new StorageException("an earlier release was stopped while it recovered shards in " + disk
+                    + ": start it once more to finish that, or run 'data restore' on the latest folder in set-aside");
         }
         if (state.isClusterMember()) {
             for (int shard = 0; shard < state.shardCount(); shard++) {
@@ -108,7 +105,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
             return new DataFolder(config, disk, log, listener);
         } catch (DamagedShardException e) {
             log.close();
-            throw new StorageException(e.damage() + remedy(config.cluster()), null);
+            throw new StorageException(e.damage() + remedy(config.cluster()));
         } catch (StorageException | RuntimeException e) {
             log.close();
             throw e;
@@ -155,23 +152,12 @@ final class DataFolder extends VerticleBase implements MemberStorage {
     private void checkState(Disk disk, ClusterSettings cluster) throws StorageException {
         if (state.shardCount() != cluster.shards()) {
             throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s was written with %d shards, but cluster.shards is %d: change it back, or choose another data.dir",
-                            disk,
-                            state.shardCount(),
-                            cluster.shards()),
-                    null);
+                    disk + " was written with " + state.shardCount() + " shards, but cluster.shards is "
+                            + cluster.shards() + ": change it back, or choose another data.dir");
         }
         if (state.isClusterMember() == cluster.isSingleNode()) {
-            throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s was written by %s, but this is %s: choose another data.dir",
-                            disk,
-                            role(state.isClusterMember()),
-                            role(!state.isClusterMember())),
-                    null);
+            throw new StorageException(disk + " was written by " + role(state.isClusterMember()) + ", but this is "
+                    + role(!state.isClusterMember()) + ": choose another data.dir");
         }
     }
 

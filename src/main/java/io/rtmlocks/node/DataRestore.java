@@ -146,8 +146,7 @@ public final class DataRestore {
         if (!allowsEmptyShards) {
             throw new StorageException(
                     "shard " + shard + " is missing or damaged in the backups: add a backup from another node."
-                            + " If there is none, --allow-empty-shards starts it without its locks and storage",
-                    null);
+                            + " If there is none, --allow-empty-shards starts it without its locks and storage");
         }
         tables.add(ShardCopy.emptyTable().afterRestoreAt(System.currentTimeMillis()));
         warnings.add("Shard " + shard + " has no intact copy, so it starts empty.");
@@ -156,11 +155,11 @@ public final class DataRestore {
     private StoredNode read(Path backup) throws StorageException {
         StoredNode node = StoredNode.read(backup);
         if (!node.isNodeKnown() || (!node.isClusterMember() && !node.folder().isWhole() && !allowsEmptyShards)) {
-            throw new StorageException(backup + " is damaged: use another backup", null);
+            throw new StorageException(backup + " is damaged: use another backup");
         }
         if (node.isEmptySingleNode()) {
             throw new StorageException(
-                    backup + " is from a node that had no data, and waited for init: use another backup", null);
+                    backup + " is from a node that had no data, and waited for init: use another backup");
         }
         return node;
     }
@@ -168,12 +167,12 @@ public final class DataRestore {
     private static void requireSameCluster(StoredNode one, StoredNode other) throws StorageException {
         String both = one.path() + " and " + other.path();
         if (!one.isClusterMember() && !other.isClusterMember()) {
-            throw new StorageException(both + " are from a single node: name only the backup that you want", null);
+            throw new StorageException(both + " are from a single node: name only the backup that you want");
         }
         if (one.isClusterMember() != other.isClusterMember()
                 || !one.folder().owner().cluster().equals(other.folder().owner().cluster())
                 || one.shardCount() != other.shardCount()) {
-            throw new StorageException(both + " are not from the same cluster", null);
+            throw new StorageException(both + " are not from the same cluster");
         }
     }
 
@@ -294,6 +293,6 @@ public final class DataRestore {
     }
 
     private static StorageException diskFailed(Path folder) {
-        return new StorageException("the disk of " + folder + " is full or has failed, so nothing was restored", null);
+        return new StorageException("the disk of " + folder + " is full or has failed, so nothing was restored");
     }
 }

@@ -20,7 +20,7 @@ import io.rtmlocks.lock.version.Release;
 import io.rtmlocks.node.admin.Admin;
 import io.rtmlocks.node.admin.AdminNode;
 import io.rtmlocks.node.ops.ManagementVerticle;
-import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.node.ops.ManagementVerticle.ManagedNode;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.time.NodeClocks;
@@ -72,14 +72,15 @@ public final class Node {
         admin = new Admin(vertx(), config, new LocalAdminNode(), parts.bus(), parts.shards(), NodeClocks.SYSTEM);
         parts.gateways().signOutWith(admin);
         config.secretFiles().forEach(this::watch);
+        ManagedNode managed = new ManagedNode(
+                eventLoops(),
+                service::state,
+                service::checkStop,
+                gauges::refresh,
+                admin,
+                each -> HttpRequestGate.install(each, parts.gateways().buffers(), ConnectionGuard.NONE));
         management = new ManagementVerticle(
-                        config.management().host(), config.management().port(), service::state, parts.metrics())
-                .monitorAlso(parts.threads().gatewayVertx())
-                .limitConnectionsWith(
-                        each -> HttpRequestGate.install(each, parts.gateways().buffers(), ConnectionGuard.NONE))
-                .checkStopWith(service::checkStop)
-                .refreshMetricsWith(gauges::refresh)
-                .administerWith(admin);
+                config.management().host(), config.management().port(), parts.metrics(), managed);
     }
 
     private void watch(SecretFile secret) {
@@ -88,11 +89,6 @@ public final class Node {
         if (secret.key() == ConfigKey.MANAGEMENT_TOKEN) {
             admin.followToken(file);
         }
-    }
-
-    /** Starts a node whose demo page lists no nodes. */
-    public static Future<Node> start(VertxOptions options, Config config) {
-        return start(options, config, DemoNodes.NONE);
     }
 
     /**
@@ -115,7 +111,7 @@ public final class Node {
         }
     }
 
-    private static @Nullable DataFolder openData(Config config) throws StorageException {
+    static @Nullable DataFolder openData(Config config) throws StorageException {
         return config.data().dir().isEmpty() ? null : DataFolder.open(config);
     }
 
@@ -148,18 +144,7 @@ public final class Node {
         return started.future();
     }
 
-    /**
-     * Starts a node that runs alone. After a failure the caller closes the {@link Vertx} and with it the parts that had started. With
-     * {@code data.dir} set it blocks while it reads the folder, and fails with a {@link StorageException} if the folder cannot be used.
-     */
-    public static Future<Node> start(Vertx vertx, Config config) {
-        try {
-            return startAlone(vertx, config, openData(config));
-        } catch (StorageException e) {
-            return Future.failedFuture(e);
-        }
-    }
-
+    /** After a failure, the caller closes the {@link Vertx}, and with it the parts that had started. */
     static Future<Node> startAlone(Vertx vertx, Config config, @Nullable DataFolder data) {
         return deploy(vertx, data)
                 .map(id -> NodeParts.of(NodeThreads.ofSingleNode(vertx), config, newMember(config), data))
@@ -242,10 +227,6 @@ public final class Node {
     /** The number of client connections. Unlike {@link #counts}, this runs no task on an event loop. */
     public int clientCount() {
         return parts.gateways().clientCount();
-    }
-
-    public HostedShards shards() {
-        return parts.shards();
     }
 
     public Vertx vertx() {

@@ -124,8 +124,8 @@ final class NodeGauges {
     }
 
     private void observeDisk(@Nullable DataFolder data) {
-        flag(Metric.DISK_STALLED, node::isDiskStalled);
-        flag(Metric.DISK_FULL, node::isDiskFull);
+        flag(Metric.DISK_STALLED, () -> data != null && data.isStalled());
+        flag(Metric.DISK_FULL, () -> data != null && data.isFull());
         meters.observe(Metric.DISK_FREE_BYTES, () -> diskFreeBytes);
         meters.observe(Metric.DISK_LOG_BYTES, () -> data == null ? 0 : data.logBytes());
         meters.observe(Metric.DISK_SNAPSHOT_AGE, () -> data == null ? 0 : data.snapshotAgeSeconds());

@@ -81,12 +81,4 @@ record NodeParts(
     void every(long periodMillis, Runnable task) {
         new AlignedTimers(vertx(), clocks.nanos()).schedulePeriodic(periodMillis, task);
     }
-
-    boolean isDiskStalled() {
-        return data != null && data.isStalled();
-    }
-
-    boolean isDiskFull() {
-        return data != null && data.isFull();
-    }
 }

@@ -74,8 +74,7 @@ record NodeState(
     static StorageException ofLaterRelease(BadMessageException e) {
         return new StorageException(
                 "the folder was written by a newer release: run that release, or restore a backup from before the upgrade ("
-                        + e.getMessage() + ")",
-                null);
+                        + e.getMessage() + ")");
     }
 
     NodeState withUsedVersion(int version) {

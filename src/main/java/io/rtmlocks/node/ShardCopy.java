@@ -73,15 +73,13 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
                 && !bootstrap.equals(other.bootstrap)
                 && !bootstrap.supersedes(other.bootstrap)
                 && !other.bootstrap.supersedes(bootstrap)) {
-            throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s and %s have different histories of shard %d: the cluster was restored or started anew between them,"
-                                    + " or they are from two clusters. Leave out the one that you do not want",
-                            backup.path(),
-                            other.backup.path(),
-                            shard),
-                    null);
+            throw new StorageException(String.format(
+                    Locale.ROOT,
+                    "%s and %s have different histories of shard %d: the cluster was restored or started anew between them,"
+                            + " or they are from two clusters. Leave out the one that you do not want",
+                    backup.path(),
+                    other.backup.path(),
+                    shard));
         }
     }
 

@@ -27,6 +27,8 @@ import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.ShardClock;
 import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.Failures;
+import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.LogThrottle;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -34,6 +36,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Hosts one replica of a shard on a Vert.x context, and applies the commands that the log commits to its {@link ReplicaTable}. While the
@@ -42,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>All its state belongs to its context. Other contexts use {@link #call}.
  */
 public final class ShardVerticle extends VerticleBase implements ShardLog.ShardStateMachine, ShardEndpoint {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
 
     /**
      * Each refresh also reads the {@link ShardClock}, which must happen often for the clock to tell an idle shard from a paused process.
@@ -59,7 +65,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private final Webhooks webhooks;
     private final LockHistory history;
     private final ReplicaTable replicaTable;
-    private final ReplicaFailures failures;
+    private final LogThrottle failureThrottle;
     private final UsageReporter usage;
     private ShardLog log;
     private int restartsAtStart;
@@ -85,7 +91,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         this.meters = meters;
         this.webhooks = webhooks;
         this.replicaTable = new ReplicaTable(limits, LockTable::apply, clock::millis, new TableHost());
-        this.failures = new ReplicaFailures(shard, meters);
+        this.failureThrottle = new LogThrottle(meters.nanos());
         this.history = new LockHistory(bus.shared().stateBudget()::historyBytesPerShard);
         this.usage = new UsageReporter(shard, bus.shared().stateBudget());
     }
@@ -272,9 +278,16 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
             }
         }
 
+        /** Logs only the request's operation and channel, because its other fields may be private. */
         @Override
         public void onCommandFailed(Command command, Throwable failure) {
-            failures.onCommandFailed(command, failure);
+            meters.onCommandFailed();
+            Request request = command instanceof Command.ClientRequest client ? client.request() : null;
+            String name = (request == null ? command.getClass() : request.getClass()).getSimpleName();
+            if (failureThrottle.shouldLog(name + failure.getClass())) {
+                String channel = request == null ? "" : request.channel().name();
+                LogEvent.COMMAND_FAILED.log(LOG, "shard", shard, "command", name, "channel", channel, failure);
+            }
         }
 
         @Override
@@ -297,7 +310,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
         @Override
         public void onStopped(Throwable failure) {
-            failures.onStopped(failure);
+            Failures.endProcessIfError(failure);
+            LogEvent.REPLICA_FAILED.log(LOG, "shard", shard, failure);
         }
     }
 

@@ -68,7 +68,7 @@ public final class Failures {
 
     /** Writes the line that says why the process ends. */
     public static void logExit(String reason, @Nullable Throwable cause) {
-        LogEvent.NODE_FAILED.on(LOG).addKeyValue("why", reason).setCause(cause).log();
+        LogEvent.NODE_FAILED.log(LOG, "why", reason, cause);
     }
 
     /**
@@ -102,11 +102,7 @@ public final class Failures {
         if (observer != null) {
             observer.accept(scope, failure);
         } else if (THROTTLE.shouldLog(scope + " " + failure.getClass() + (stack.length == 0 ? "" : stack[0]))) {
-            LogEvent.INTERNAL_ERROR
-                    .on(LOG)
-                    .addKeyValue("scope", Label.lowerCaseName(scope))
-                    .setCause(failure)
-                    .log();
+            LogEvent.INTERNAL_ERROR.log(LOG, "scope", Label.lowerCaseName(scope), failure);
         }
     }
 

@@ -133,22 +133,17 @@ public enum LogEvent {
         this.message = message;
     }
 
-    /** Logs the event without details. */
-    public void log(Logger log) {
-        on(log).log();
+    /** @param details keys and values in turn. As in SLF4J, a {@link Throwable} without a key at the end is the cause */
+    public void log(Logger log, @Nullable Object... details) {
+        LoggingEventBuilder line = on(log);
+        for (int i = 0; i + 1 < details.length; i += 2) {
+            line = line.addKeyValue(String.valueOf(details[i]), details[i + 1]);
+        }
+        line.setCause(details.length % 2 == 0 ? null : (Throwable) details[details.length - 1])
+                .log();
     }
 
-    /** Logs the event with a key-value pair. */
-    public void log(Logger log, String key, @Nullable Object value) {
-        on(log).addKeyValue(key, value).log();
-    }
-
-    /** Logs the event with two key-value pairs. */
-    public void log(Logger log, String key, @Nullable Object value, String otherKey, @Nullable Object otherValue) {
-        on(log).addKeyValue(key, value).addKeyValue(otherKey, otherValue).log();
-    }
-
-    /** Starts a log line with more details or a cause: add them, then call {@code log()}. */
+    /** Starts a log line whose details vary: add them, then call {@code log()}. */
     public LoggingEventBuilder on(Logger log) {
         return log.atLevel(level).setMessage(message).addKeyValue(NAME_KEY, eventName());
     }

@@ -105,12 +105,6 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
                 .toList();
     }
 
-    /** A state with one problem that has just begun. */
-    public static ServiceState of(Condition condition, String reason) {
-        return new ServiceState(
-                List.of(new Problem(condition, reason, 0, 0)), condition.status != Status.NOT_READY, "");
-    }
-
     public Status status() {
         return problems.isEmpty() ? Status.READY : problems.get(0).condition.status;
     }

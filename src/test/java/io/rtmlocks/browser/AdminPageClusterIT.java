@@ -14,6 +14,7 @@ import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.rtmlocks.node.admin.AdminClient;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -48,7 +49,7 @@ class AdminPageClusterIT {
                     "0",
                     "management.port",
                     "" + port);
-            Future<Node> unused = Node.start(vertx, TestSettings.config(settings));
+            Future<Node> unused = TestNodes.start(vertx, TestSettings.config(settings));
             await().ignoreExceptionsInstanceOf(AssertionError.class)
                     .until(() -> new AdminClient(port).get("nodes") != null);
 

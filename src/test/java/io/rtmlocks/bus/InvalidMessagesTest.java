@@ -15,6 +15,7 @@ import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -62,7 +63,7 @@ class InvalidMessagesTest {
     void start() throws Exception {
         int port = FreePorts.one();
         String member = "127.0.0.1:" + port;
-        node = Futures.await(Node.start(
+        node = Futures.await(TestNodes.start(
                 NodeShape.vertxOptions(),
                 TestSettings.config(Map.of(
                         "http.port",

@@ -7,10 +7,10 @@ import org.junit.jupiter.api.Test;
 
 class LinksTest {
 
-    private static final Pulse DIRECT = new Pulse("b", false, "");
-    private static final Pulse COMPLAINT = new Pulse("b", true, "");
-    private static final Pulse THROUGH_C = new Pulse("b", false, "c");
-    private static final Pulse THROUGH_D = new Pulse("b", false, "d");
+    private static final Pulse DIRECT = new Pulse("b", false, "", 0);
+    private static final Pulse COMPLAINT = new Pulse("b", true, "", 0);
+    private static final Pulse THROUGH_C = new Pulse("b", false, "c", 0);
+    private static final Pulse THROUGH_D = new Pulse("b", false, "d", 0);
 
     private final Links links = new Links();
     private long nowMillis;

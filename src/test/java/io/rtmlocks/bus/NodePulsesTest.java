@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class NodePulsesTest {
 
     private static final String OTHER = "node.other";
-    private static final Pulse PULSE = new Pulse(OTHER, false, "");
+    private static final Pulse PULSE = new Pulse(OTHER, false, "", 0);
 
     private final Vertx vertx = Vertx.vertx();
     private final NodeBus bus = new NodeBus(vertx, "self");

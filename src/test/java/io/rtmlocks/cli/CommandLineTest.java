@@ -16,6 +16,7 @@ import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.ops.ManagedNodes;
 import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.rtmlocks.telemetry.ServiceState;
@@ -381,9 +382,10 @@ class CommandLineTest {
 
     @Test
     void health_exitsWith0OnlyWhenNodeIsReady(Vertx vertx) throws Exception {
-        ServiceState[] state = {ServiceState.of(Condition.NO_LEADER, "two of three nodes are missing")};
+        ServiceState[] state = {ManagedNodes.stateWith(Condition.NO_LEADER, "two of three nodes are missing")};
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        ManagementVerticle management = new ManagementVerticle("127.0.0.1", 0, () -> state[0], metrics);
+        ManagementVerticle management =
+                new ManagementVerticle("127.0.0.1", 0, metrics, ManagedNodes.of(vertx, () -> state[0]));
         Futures.await(vertx.deployVerticle(management));
         Map<String, String> environment = Map.of("RTM_MANAGEMENT_PORT", String.valueOf(management.port()));
 

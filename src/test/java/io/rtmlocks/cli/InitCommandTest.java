@@ -11,6 +11,7 @@ import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.StringWriter;
@@ -42,7 +43,7 @@ class InitCommandTest {
     private Future<Node> startWaiting() {
         stop();
         vertx = Vertx.vertx();
-        Future<Node> started = Node.start(
+        Future<Node> started = TestNodes.start(
                 vertx,
                 TestSettings.config(Map.of(
                         "data.dir", folder("data"),

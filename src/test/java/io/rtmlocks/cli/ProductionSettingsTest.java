@@ -20,7 +20,7 @@ import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
-import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -106,7 +106,7 @@ class ProductionSettingsTest {
                 "data.dir", directory.resolve("data").toString(),
                 "cluster.initBefore", Instant.now().plusSeconds(600).toString());
         Config config = ResolvedSettings.read(file, variables, local).toConfig(Purpose.SERVE);
-        return RunningNode.startedBy((vertx, defaults) -> Node.start(vertx, config));
+        return RunningNode.startedBy((vertx, defaults) -> TestNodes.start(vertx, config));
     }
 
     private static String token(JWSAlgorithm algorithm, JWSSigner signer, int hours, Map<String, Object> more)

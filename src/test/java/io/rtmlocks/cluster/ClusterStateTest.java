@@ -37,7 +37,7 @@ class ClusterStateTest {
     private static final long REPLACE_AFTER_MILLIS = 20_000;
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final MemberSource MEMBERSHIP = new Stub()
-            .answer("addresses", none -> NodeAddresses.NONE)
+            .answer("addresses", none -> new NodeAddresses(List.of(), List.of()))
             .answer("versionOf", member -> FormatVersion.CURRENT)
             .as(MemberSource.class);
 

@@ -9,6 +9,7 @@ import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -77,7 +78,7 @@ class ListeningPortsTest {
         Set<String> before = ListeningSockets.ofThisProcess();
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(Map.of("http.port", "0", "management.port", "0", "http.threads", NodeShape.THREADS));
-        Node node = await(Node.start(NodeShape.vertxOptions(), TestSettings.config(all)));
+        Node node = await(TestNodes.start(NodeShape.vertxOptions(), TestSettings.config(all)));
         try {
             Set<String> opened = new TreeSet<>(ListeningSockets.ofThisProcess());
             opened.removeAll(before);

@@ -60,7 +60,7 @@ final class LeaderFaults {
             send(
                     node,
                     node.busAddress(),
-                    new LeaderAnnouncement(shard, "", TERM, leader, List.of(), FormatVersion.CURRENT));
+                    new LeaderAnnouncement(shard, "", TERM, leader, List.of(), FormatVersion.CURRENT, 0, false, false));
         }
         for (int i = 0; i < ROUND_TRIPS; i++) {
             Futures.await(node.counts());

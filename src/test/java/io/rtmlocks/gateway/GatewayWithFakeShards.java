@@ -142,7 +142,8 @@ public final class GatewayWithFakeShards implements AutoCloseable {
         if (!hasLeaders) {
             hasLeaders = true;
             for (int shard = 0; shard < SHARDS; shard++) {
-                bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT));
+                bus.broadcast(new LeaderAnnouncement(
+                        shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT, 0, false, false));
             }
             awaitProcessed();
         }
@@ -155,7 +156,8 @@ public final class GatewayWithFakeShards implements AutoCloseable {
             long nanos = skippedNanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(SKIP_MILLIS));
             for (int shard = 0; shard < SHARDS; shard++) {
                 if (shard != SHARD) {
-                    bus.broadcast(new LeaderAnnouncement(shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT));
+                    bus.broadcast(new LeaderAnnouncement(
+                            shard, "", 1, LEADER, List.of(), FormatVersion.CURRENT, 0, false, false));
                 }
             }
             awaitProcessed();
@@ -233,7 +235,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** @param version what the shard may use */
     void announceLeader(int term, int version) {
-        bus.send(bus.address(), new LeaderAnnouncement(SHARD, "", term, LEADER, List.of(), version));
+        bus.send(bus.address(), new LeaderAnnouncement(SHARD, "", term, LEADER, List.of(), version, 0, false, false));
         awaitProcessed();
     }
 

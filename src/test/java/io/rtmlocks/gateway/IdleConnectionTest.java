@@ -67,7 +67,7 @@ class IdleConnectionTest {
             String address = node.node().busAddress();
             int shard = new ShardMap(SHARDS).shardOf(new ChannelKey(ChannelType.MESSAGE, "c"));
             LeaderAnnouncement announcement =
-                    new LeaderAnnouncement(shard, "", 2, address, List.of(), FormatVersion.CURRENT);
+                    new LeaderAnnouncement(shard, "", 2, address, List.of(), FormatVersion.CURRENT, 0, false, false);
             node.node().vertx().eventBus().send(address, NodeMessages.encode(announcement));
 
             alice.write(RawClient.text("{\"op\":\"heartbeat\",\"n\":1}"));

@@ -4,6 +4,7 @@ package io.rtmlocks.harness;
 import static io.rtmlocks.harness.Futures.await;
 
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -57,7 +58,7 @@ public final class RunningCluster implements AutoCloseable {
         own.put(
                 "cluster.members",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
-        return Node.start(NodeShape.vertxOptions(), TestSettings.config(own));
+        return TestNodes.start(NodeShape.vertxOptions(), TestSettings.config(own));
     }
 
     /** Starts a new node, which gets the next number and knows only the address of this one. */
@@ -70,7 +71,7 @@ public final class RunningCluster implements AutoCloseable {
         own.computeIfPresent("data.dir", (key, folder) -> folder + "/n" + number);
         own.put("cluster.port", String.valueOf(port));
         own.put("cluster.members", "127.0.0.1:" + ports.get(knownNode));
-        nodes.add(await(Node.start(NodeShape.vertxOptions(), TestSettings.config(own))));
+        nodes.add(await(TestNodes.start(NodeShape.vertxOptions(), TestSettings.config(own))));
     }
 
     public Node node(int number) {

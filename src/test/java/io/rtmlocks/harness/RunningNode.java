@@ -5,6 +5,7 @@ import static io.rtmlocks.harness.Futures.await;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
@@ -48,7 +49,7 @@ public final class RunningNode implements AutoCloseable {
 
     /** @param settings keys and values in turn, such as {@code "session.heartbeatMs", "200"} */
     public static RunningNode with(String... settings) {
-        return startedBy(Node::start, settings);
+        return startedBy(TestNodes::start, settings);
     }
 
     /** A node that is started in another way. */

@@ -69,7 +69,7 @@ class ClusterRestartIT {
             Config config = TestSettings.config(Map.of(
                     "data.dir", folder.toString(), "cluster.port", port, "cluster.members", "127.0.0.1:" + port));
 
-            assertThat(Node.start(new VertxOptions(), config).toCompletionStage())
+            assertThat(TestNodes.start(new VertxOptions(), config).toCompletionStage())
                     .failsWithin(Duration.ofSeconds(30));
         }
         Disk disk = FolderDisk.create(folder);

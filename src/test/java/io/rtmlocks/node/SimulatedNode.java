@@ -29,6 +29,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -58,7 +59,7 @@ public class SimulatedNode {
 
         /** What the node on a machine finds when it looks up its addresses. */
         default NodeAddresses addressesOf(String machine) {
-            return NodeAddresses.NONE;
+            return new NodeAddresses(List.of(), List.of());
         }
 
         /** The consumers that requests on the bus can reach, by address. By default these are only the node's own. */

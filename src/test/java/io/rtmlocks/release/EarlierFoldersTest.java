@@ -13,6 +13,7 @@ import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class EarlierFoldersTest {
         settings.put("http.port", "0");
         settings.put("http.threads", "1");
         settings.put("management.port", "0");
-        nodes.add(Node.start(NodeShape.vertxOptions(), Config.of(settings)));
+        nodes.add(TestNodes.start(NodeShape.vertxOptions(), Config.of(settings)));
     }
 
     private void assertContinued(SampleState state) {

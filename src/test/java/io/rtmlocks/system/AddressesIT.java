@@ -9,6 +9,7 @@ import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketConnectOptions;
@@ -89,7 +90,7 @@ class AddressesIT {
     }
 
     private static Future<Node> start(int number, int address) {
-        return Node.start(
+        return TestNodes.start(
                 NodeShape.vertxOptions(),
                 TestSettings.config(Map.ofEntries(
                         Map.entry("node.name", "n" + number),

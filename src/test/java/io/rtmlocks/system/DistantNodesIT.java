@@ -9,6 +9,7 @@ import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketConnectOptions;
@@ -70,7 +71,7 @@ class DistantNodesIT {
                     new NetworkLine(vertx, SocketAddress.inetSocketAddress(port, listenHost), 2 * DELAY_MILLIS);
             Futures.await(line.listenAt(SocketAddress.inetSocketAddress(port, foundAt(number))));
         }
-        return Node.start(
+        return TestNodes.start(
                 NodeShape.vertxOptions(),
                 TestSettings.config(Map.ofEntries(
                         Map.entry("node.name", "n" + number),

@@ -225,7 +225,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         if (failure instanceof AdminException known) {
             return known;
         }
-        LogEvent.ADMINISTRATION_FAILED.on(LOG).setCause(failure).log();
+        LogEvent.ADMINISTRATION_FAILED.log(LOG, failure);
         return new AdminException(500, "internal error: see the node's log for details");
     }
 

@@ -18,16 +18,13 @@ import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.json.JsonObject;
-import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -61,70 +58,47 @@ public final class ManagementVerticle extends VerticleBase {
 
     private final String host;
     private final int configuredPort;
-    private final long stuckAfterMillis;
-    private final Supplier<ServiceState> service;
     private final PrometheusMeterRegistry metrics;
-    private final Set<Executor> eventLoops = new LinkedHashSet<>();
-    private Handler<HttpServerRequest> adminHandler = this::onManagementRequest;
-    private Handler<HttpConnection> connectionHandler = connection -> {};
-    private Supplier<Future<?>> refreshMetrics = Future::succeededFuture;
-    private Supplier<Future<String>> stopCheck = () -> Future.succeededFuture(state().stopProblem());
+    private final ManagedNode node;
+    private final long stuckAfterMillis;
     private Future<JvmGcMetrics> processMetrics = Future.failedFuture("not started");
     private volatile long stuckMillis;
     private boolean hasBeenReady;
     private @Nullable HttpServer server;
 
     /**
+     * What the port serves. Its functions are called on the context of the verticle, so they must not block.
+     *
+     * @param eventLoops the loops to watch
+     * @param stopCheck finds out why the node must not stop, or yields an empty text
+     * @param refreshMetrics updates metrics before each scrape
+     * @param admin gets {@code /admin} and all paths below it
+     * @param limitConnection gets each new connection, to apply limits
+     */
+    public record ManagedNode(
+            Set<Executor> eventLoops,
+            Supplier<ServiceState> state,
+            Supplier<Future<String>> stopCheck,
+            Supplier<Future<?>> refreshMetrics,
+            Handler<HttpServerRequest> admin,
+            Handler<HttpConnection> limitConnection) {}
+
+    /**
      * @param port 0 for any free port
-     * @param service called on the context of this verticle, so it must not block
      * @param metrics the exported metrics; this class adds those of the process. The caller closes the registry
      */
-    public ManagementVerticle(String host, int port, Supplier<ServiceState> service, PrometheusMeterRegistry metrics) {
-        this(host, port, service, metrics, STUCK_AFTER_MILLIS);
+    public ManagementVerticle(String host, int port, PrometheusMeterRegistry metrics, ManagedNode node) {
+        this(host, port, metrics, node, STUCK_AFTER_MILLIS);
     }
 
     /** @param stuckAfterMillis how long an event loop must be blocked to fail the liveness check */
     ManagementVerticle(
-            String host,
-            int port,
-            Supplier<ServiceState> service,
-            PrometheusMeterRegistry metrics,
-            long stuckAfterMillis) {
-        this.stuckAfterMillis = stuckAfterMillis;
+            String host, int port, PrometheusMeterRegistry metrics, ManagedNode node, long stuckAfterMillis) {
         this.host = host;
         this.configuredPort = port;
-        this.service = service;
         this.metrics = metrics;
-    }
-
-    /** @param check finds out why the node must not stop, or yields an empty text. By default, the {@link ServiceState} answers */
-    public ManagementVerticle checkStopWith(Supplier<Future<String>> check) {
-        stopCheck = check;
-        return this;
-    }
-
-    /** @param handler gets {@code /admin} and all paths below it, on the context of this verticle. Set it before the deployment */
-    public ManagementVerticle administerWith(Handler<HttpServerRequest> handler) {
-        adminHandler = handler;
-        return this;
-    }
-
-    /** @param handler gets each new connection, to apply limits. Set it before the deployment */
-    public ManagementVerticle limitConnectionsWith(Handler<HttpConnection> handler) {
-        connectionHandler = handler;
-        return this;
-    }
-
-    /** @param action updates metrics before each scrape; called on the context of this verticle */
-    public ManagementVerticle refreshMetricsWith(Supplier<Future<?>> action) {
-        refreshMetrics = action;
-        return this;
-    }
-
-    /** Watches the event loops of another {@link Vertx} as well. Call it before the deployment. */
-    public ManagementVerticle monitorAlso(Vertx other) {
-        ((VertxInternal) other).eventLoopGroup().forEach(eventLoops::add);
-        return this;
+        this.node = node;
+        this.stuckAfterMillis = stuckAfterMillis;
     }
 
     /** The port that the server listens on. Call it only after the deployment has completed. */
@@ -137,13 +111,12 @@ public final class ManagementVerticle extends VerticleBase {
         Meters meters = new Meters(metrics);
         Timer lag = meters.histogram(Metric.EVENT_LOOP_LAG);
         meters.observe(Metric.EVENT_LOOP_STUCK, this::stuckSeconds);
-        monitorAlso(vertx);
-        probeEventLoops(
-                new EventLoopMonitor(eventLoops, System::nanoTime, nanos -> lag.record(nanos, TimeUnit.NANOSECONDS)));
+        probeEventLoops(new EventLoopMonitor(
+                node.eventLoops, System::nanoTime, nanos -> lag.record(nanos, TimeUnit.NANOSECONDS)));
         HttpServerOptions options =
                 new HttpServerOptions().setHost(host).setPort(configuredPort).setHttp2ClearTextEnabled(false);
         return vertx.createHttpServer(options)
-                .connectionHandler(connectionHandler)
+                .connectionHandler(node.limitConnection)
                 .requestHandler(this::onRequest)
                 .listen()
                 .onSuccess(httpServer -> {
@@ -186,7 +159,7 @@ public final class ManagementVerticle extends VerticleBase {
     private void onRequest(HttpServerRequest request) {
         String path = request.path();
         if (path != null && (path + "/").startsWith("/admin/")) {
-            adminHandler.handle(request);
+            node.admin.handle(request);
         } else {
             onManagementRequest(request);
         }
@@ -228,7 +201,7 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void respondStoppable(HttpServerRequest request) {
-        stopCheck
+        node.stopCheck
                 .get()
                 .onSuccess(problem -> context.runOnContext(v -> respondStoppable(request, problem)))
                 .onFailure(FailureScope.TASK::report);
@@ -252,14 +225,14 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private ServiceState state() {
-        ServiceState state = service.get();
+        ServiceState state = node.state.get();
         hasBeenReady |= state.isReady();
         return state;
     }
 
     /** Formats the metrics on a worker thread, because formatting them could block an event loop for too long. */
     private void scrape(HttpServerRequest request) {
-        refreshMetrics
+        node.refreshMetrics
                 .get()
                 .compose(done -> processMetrics)
                 .compose(bound -> vertx.executeBlocking(() -> metrics.scrape(), false))

@@ -180,7 +180,7 @@ public final class DurableShardLog implements ShardLog {
             apply(entry.index(), ShardLogEntry.read(new BinaryReader(entry.payload())));
         }
         if (stateMachine.lacksEarlierCommand()) {
-            throw new StorageException("shard " + shard + ": " + ReplicaTable.EARLIER_COMMAND_FAILS, null);
+            throw new StorageException("shard " + shard + ": " + ReplicaTable.EARLIER_COMMAND_FAILS);
         }
     }
 

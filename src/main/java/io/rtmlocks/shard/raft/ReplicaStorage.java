@@ -21,7 +21,6 @@ import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.BinaryWriter;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -114,7 +113,7 @@ public final class ReplicaStorage {
             readIdentity(stored.get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
-                    "the folder was written by a newer release: run that release (" + e.getMessage() + ")", null);
+                    "the folder was written by a newer release: run that release (" + e.getMessage() + ")");
         }
         try {
             contents = log.restore();
@@ -325,8 +324,7 @@ public final class ReplicaStorage {
                 return RaftStateStore.read(self, found);
             }
             if (!log.isEmpty() && (stored == null || !self.isLaterThan(stored))) {
-                throw new IllegalStateException(
-                        String.format(Locale.ROOT, "shard %d holds the log of %s, not of %s", shard, stored, self));
+                throw new IllegalStateException("shard " + shard + " holds the log of " + stored + ", not of " + self);
             }
             // The previous process ended while it was deleting an old endpoint's state, or before it had stored a new
             // endpoint completely. What is left is not needed.

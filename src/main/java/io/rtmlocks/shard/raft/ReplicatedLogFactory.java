@@ -12,7 +12,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param addressLookup bus address of a node and incarnation; null when it is not a member
  * @param storages storage of a shard; null to keep it in memory
  * @param bootstrap encoded bootstrap, stored on disk for {@link ReplicaStorage#bootstrap}
- * @param roundsByThread the {@link ReplicationRounds} of each event loop, added when the first log is opened on that loop
+ * @param roundsByThread an empty concurrent map, to which the first log on each event loop adds its {@link ReplicationRounds}
  */
 @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
 public record ReplicatedLogFactory(
@@ -44,31 +43,6 @@ public record ReplicatedLogFactory(
         byte[] bootstrap,
         Map<Thread, ReplicationRounds> roundsByThread)
         implements ShardLog.Factory {
-
-    public ReplicatedLogFactory(
-            String bootstrapId,
-            String node,
-            String incarnation,
-            IntFunction<Map<String, String>> initialMembers,
-            BiFunction<String, String, @Nullable String> addressLookup,
-            RaftSettings settings,
-            NodeBus bus,
-            NodeClocks clocks,
-            IntFunction<@Nullable ReplicaStorage> storages,
-            byte[] bootstrap) {
-        this(
-                bootstrapId,
-                node,
-                incarnation,
-                initialMembers,
-                addressLookup,
-                settings,
-                bus,
-                clocks,
-                storages,
-                bootstrap,
-                new ConcurrentHashMap<>());
-    }
 
     @Override
     public ShardLog open(

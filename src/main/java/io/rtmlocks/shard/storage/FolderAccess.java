@@ -6,7 +6,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Checks that this process may write to a data folder, and suggests a command that fixes the permissions. Changes nothing. */
@@ -71,16 +70,9 @@ public final class FolderAccess {
         String command = !Files.exists(folder)
                 ? "install -d -m 700 -o " + user
                 : owner.equals(user) ? "chmod -R u+rwX" : "chown -R " + user;
-        return new StorageException(
-                String.format(
-                        Locale.ROOT,
-                        "This process runs as user %s and may not write to %s, which belongs to user %s. Run as root: %s '%s'",
-                        user,
-                        denied,
-                        owner,
-                        command,
-                        folder.toString().replace("'", "'\\''")),
-                null);
+        return new StorageException("This process runs as user " + user + " and may not write to " + denied
+                + ", which belongs to user " + owner + ". Run as root: " + command + " '"
+                + folder.toString().replace("'", "'\\''") + "'");
     }
 
     /** Prefers the numeric user id, because the user often has no name in a container. */

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
@@ -53,7 +52,7 @@ public final class FolderBackup {
         Path absolute = target.toAbsolutePath();
         FolderBackup backup = new FolderBackup(folder, absolute);
         if (Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)) {
-            throw new StorageException(target + " already exists: choose a new folder, which may be inside it", null);
+            throw new StorageException(target + " already exists: choose a new folder, which may be inside it");
         }
         try {
             return backup.copyTo(absolute);
@@ -112,11 +111,8 @@ public final class FolderBackup {
                         .sum();
         if (store.getUsableSpace() < neededBytes) {
             throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "a backup would fill the disk of %s: it needs %d MiB of free space there, or a place on another disk",
-                            folder,
-                            (neededBytes >> 20) + 1),
+                    "a backup would fill the disk of " + folder + ": it needs " + ((neededBytes >> 20) + 1)
+                            + " MiB of free space there, or a place on another disk",
                     new Disk.NoSpaceException(store.name()));
         }
     }
@@ -133,8 +129,7 @@ public final class FolderBackup {
             if (attempt == ATTEMPTS_MAX) {
                 throw new StorageException(
                         folder
-                                + " is damaged, or is changing faster than it can be copied: stop the node, and use `data check`",
-                        null);
+                                + " is damaged, or is changing faster than it can be copied: stop the node, and use `data check`");
             }
         }
     }

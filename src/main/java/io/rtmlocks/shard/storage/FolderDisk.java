@@ -48,7 +48,7 @@ public final class FolderDisk implements Disk {
      */
     static FolderDisk readOnly(Path folder) throws StorageException {
         if (!Files.isDirectory(folder)) {
-            throw new StorageException(folder + " is not a folder: pass the folder that data.dir is set to", null);
+            throw new StorageException(folder + " is not a folder: pass the folder that data.dir is set to");
         }
         requireComplete(folder);
         return new FolderDisk(folder, true);
@@ -69,8 +69,7 @@ public final class FolderDisk implements Disk {
     private static void requireComplete(Path folder) throws StorageException {
         if (Files.isRegularFile(folder.resolve(LogFile.RESTORING))) {
             throw new StorageException(
-                    folder + " is incomplete, because a restore into it has not finished: empty it, and restore again",
-                    null);
+                    folder + " is incomplete, because a restore into it has not finished: empty it, and restore again");
         }
     }
 

@@ -75,12 +75,8 @@ final class LogContext {
     /** Adds to the count of queued bytes. Throws if that would exceed the limit, or if the log has failed or is closed. */
     void queue(int bytes) {
         if (ended != null || queuedBytes.get() + bytes > settings.queuedBytesMax()) {
-            throw new LogUnavailableException(String.format(
-                    Locale.ROOT,
-                    "the log in %s is not accepting records: %s, %d bytes are queued",
-                    disk,
-                    status(),
-                    queuedBytes()));
+            throw new LogUnavailableException("the log in " + disk + " is not accepting records: " + status() + ", "
+                    + queuedBytes() + " bytes are queued");
         }
         queuedBytes.addAndGet(bytes);
     }

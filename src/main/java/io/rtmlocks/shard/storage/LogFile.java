@@ -102,15 +102,8 @@ record LogFile(long number, long bytes, LogOwner owner) {
         ByteBuffer in = file.duplicate().position(Long.BYTES);
         int version = in.getInt();
         if (version != FORMAT_VERSION) {
-            throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s/%s has format %d; this release reads format %d: start the release that wrote the folder, or a later one",
-                            disk,
-                            name,
-                            version,
-                            FORMAT_VERSION),
-                    null);
+            throw new StorageException(disk + "/" + name + " has format " + version + "; this release reads format "
+                    + FORMAT_VERSION + ": start the release that wrote the folder, or a later one");
         }
         return new LogFile(in.getLong(), in.getLong(), new LogOwner(string(in), string(in)));
     }
@@ -127,7 +120,7 @@ record LogFile(long number, long bytes, LogOwner owner) {
     }
 
     static StorageException notADataFolder(Disk disk) {
-        return new StorageException(disk + " is not a data folder: pass the folder that data.dir is set to", null);
+        return new StorageException(disk + " is not a data folder: pass the folder that data.dir is set to");
     }
 
     /** Whether a file looks like a segment or a snapshot, by its name or by its first bytes, but does not have the name of one. */

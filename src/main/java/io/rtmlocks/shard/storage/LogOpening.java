@@ -30,7 +30,7 @@ final class LogOpening {
         this.disk = disk;
         this.owner = owner;
         if (disk.list().contains(LogFile.BACKUP)) {
-            throw new StorageException(disk + " is a backup: create a data folder from it with `data restore`", null);
+            throw new StorageException(disk + " is a backup: create a data folder from it with `data restore`");
         }
         if (LocalDigitsFolder.viewOf(disk) instanceof LocalDigitsFolder local) {
             listener.warned(disk + ": converting the files whose names have local digits");
@@ -59,10 +59,8 @@ final class LogOpening {
         }
         String problem = disk + " has data files with unknown names: " + String.join(", ", misnamed);
         if (found.segments.isEmpty()) {
-            throw new StorageException(
-                    problem
-                            + ". Give them their original names, or move them out of the folder to start without their data",
-                    null);
+            throw new StorageException(problem
+                    + ". Give them their original names, or move them out of the folder to start without their data");
         }
         listener.warned(problem + ". They are ignored");
     }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -169,14 +168,8 @@ final class LogReader {
     private @Nullable LogFile header(String name, ByteBuffer file) throws IOException {
         LogFile header = LogFile.read(disk, name, file);
         if (header != null && !header.owner().equals(owner)) {
-            throw new StorageException(
-                    String.format(
-                            Locale.ROOT,
-                            "%s belongs to %s, but this is %s: give each node a folder of its own",
-                            disk,
-                            header.owner(),
-                            owner),
-                    null);
+            throw new StorageException(disk + " belongs to " + header.owner() + ", but this is " + owner
+                    + ": give each node a folder of its own");
         }
         return header;
     }
@@ -221,7 +214,7 @@ final class LogReader {
     /** Records damage that may have destroyed records of any shard. */
     private void damaged(String name, String detail) {
         report(name, Finding.DAMAGED, detail);
-        String damage = String.format(Locale.ROOT, "%s/%s: %s", disk, name, detail);
+        String damage = disk + "/" + name + ": " + detail;
         hidden = damage;
         shards.values().forEach(shard -> shard.suspect(damage));
     }
@@ -270,7 +263,7 @@ final class LogReader {
         record Place(Disk disk, Segment segment, long position) {
             @Override
             public String toString() {
-                return String.format(Locale.ROOT, "%s/%s at byte %d", disk, segment.name, position);
+                return disk + "/" + segment.name + " at byte " + position;
             }
         }
 

@@ -28,9 +28,8 @@ final class NewFolders {
                 && Files.isReadable(parent)
                 && filesIn(parent).stream()
                         .anyMatch(file -> LogFile.isNumbered(file.getFileName().toString()))) {
-            throw new StorageException(
-                    created + " is inside a data folder, whose node needs that name: choose a folder outside " + parent,
-                    null);
+            throw new StorageException(created
+                    + " is inside a data folder, whose node needs that name: choose a folder outside " + parent);
         }
     }
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -150,13 +149,7 @@ public record ShardContents(
                     || found.sequence() != sequence
                     || !KINDS.contains(found.record().kind())) {
                 throw new StorageException(
-                        String.format(
-                                Locale.ROOT,
-                                "%s/%s at byte %d: the snapshot is damaged",
-                                disk,
-                                mark.fileName(),
-                                position),
-                        null);
+                        disk + "/" + mark.fileName() + " at byte " + position + ": the snapshot is damaged");
             }
             return found;
         }

@@ -4,7 +4,6 @@ package io.rtmlocks.shard.storage;
 import io.rtmlocks.shard.storage.LogRecord.Kind;
 import io.rtmlocks.shard.storage.ShardContents.LogEntry;
 import io.rtmlocks.shard.storage.StorageException.DamagedShardException;
-import java.util.Locale;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +79,8 @@ public final class ShardStorage {
      */
     public void append(LogEntry entry) {
         if (entry.index() != lastIndex + 1) {
-            throw new IllegalArgumentException(String.format(
-                    Locale.ROOT, "entry %d does not follow %d in shard %d", entry.index(), lastIndex, shard));
+            throw new IllegalArgumentException(
+                    "entry " + entry.index() + " does not follow " + lastIndex + " in shard " + shard);
         }
         LogRecord.checkBytes(entry.payload(), log.settings.entryBytesMax());
         write(Kind.ENTRY, entry.term(), entry.index(), entry.payload());
@@ -95,12 +94,8 @@ public final class ShardStorage {
      */
     public void truncateFrom(long index) {
         if (index <= snapshotIndex) {
-            throw new IllegalArgumentException(String.format(
-                    Locale.ROOT,
-                    "entry %d is in the snapshot of shard %d, which reaches to %d",
-                    index,
-                    shard,
-                    snapshotIndex));
+            throw new IllegalArgumentException(
+                    "entry " + index + " is in the snapshot of shard " + shard + ", which reaches to " + snapshotIndex);
         }
         if (index <= lastIndex) {
             write(Kind.TRUNCATE, 0, index, LogRecord.NO_PAYLOAD);

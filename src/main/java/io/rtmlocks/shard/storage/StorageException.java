@@ -2,14 +2,18 @@
 package io.rtmlocks.shard.storage;
 
 import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 
 /** The log cannot be opened. The message names the folder or file and says what to do. */
 public class StorageException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** @param cause the error of the file system, or null if a restart would not help */
-    public StorageException(String message, @Nullable Throwable cause) {
+    /** A problem that a restart would not solve. */
+    public StorageException(String message) {
+        super(message);
+    }
+
+    /** @param cause the error of the file system */
+    public StorageException(String message, Throwable cause) {
         super(message, cause);
     }
 
@@ -25,7 +29,7 @@ public class StorageException extends IOException {
         private static final long serialVersionUID = 1;
 
         FolderInUseException(String message) {
-            super(message, null);
+            super(message);
         }
     }
 
@@ -36,10 +40,8 @@ public class StorageException extends IOException {
         private final String damage;
 
         DamagedShardException(int shard, String damage) {
-            super(
-                    "shard " + shard + ": " + damage
-                            + ". A cluster rebuilds it from the other nodes; a single node must be restored from a backup",
-                    null);
+            super("shard " + shard + ": " + damage
+                    + ". A cluster rebuilds it from the other nodes; a single node must be restored from a backup");
             this.damage = damage;
         }
 

@@ -64,12 +64,7 @@ public final class Webhooks {
     void onOutcome(String webhook, String messageId, WebhookEndpoint.Outcome outcome) {
         (outcome.isDelivered() ? delivered : failed).increment();
         if (!outcome.isDelivered() && throttle.shouldLog("failed " + webhook)) {
-            LogEvent.WEBHOOK_FAILED
-                    .on(LOG)
-                    .addKeyValue("webhook", webhook)
-                    .addKeyValue("why", outcome.problem())
-                    .addKeyValue("id", messageId)
-                    .log();
+            LogEvent.WEBHOOK_FAILED.log(LOG, "webhook", webhook, "why", outcome.problem(), "id", messageId);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,16 +61,8 @@ public final class FileWatcher {
     /** Skips the check if the previous one is still running, so that a disk that hangs blocks only one thread. */
     private void startCheck() {
         if (!isChecking.getAndSet(true)) {
-            vertx.executeBlocking(
-                            () -> {
-                                try {
-                                    check(Instant.now());
-                                    return true;
-                                } finally {
-                                    isChecking.set(false);
-                                }
-                            },
-                            false)
+            vertx.executeBlocking(Executors.callable(() -> check(Instant.now())), false)
+                    .onComplete(done -> isChecking.set(false))
                     .onFailure(FailureScope.TASK::report);
         }
     }
@@ -87,13 +80,8 @@ public final class FileWatcher {
         Instant end = WatchedFile.endOf(certificate);
         if (end.isBefore(now.plus(WARNING_PERIOD)) && !now.isBefore(nextWarnings.getOrDefault(file, Instant.MIN))) {
             nextWarnings.put(file, now.plus(WARNING_INTERVAL));
-            LogEvent.CERTIFICATE_ENDS
-                    .on(LOG)
-                    .addKeyValue("file", file.toString())
-                    .addKeyValue(
-                            "subject", certificate.getSubjectX500Principal().getName())
-                    .addKeyValue("end", end)
-                    .log();
+            String subject = certificate.getSubjectX500Principal().getName();
+            LogEvent.CERTIFICATE_ENDS.log(LOG, "file", file.toString(), "subject", subject, "end", end);
         }
     }
 

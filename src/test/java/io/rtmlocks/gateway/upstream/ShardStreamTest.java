@@ -58,7 +58,9 @@ class ShardStreamTest {
 
     private void announceLeader(String bootstrapId, int term, String leader) {
         stream.onLeaderAnnouncement(
-                new LeaderAnnouncement(SHARD, bootstrapId, term, leader, List.of(), FormatVersion.CURRENT), nowMillis);
+                new LeaderAnnouncement(
+                        SHARD, bootstrapId, term, leader, List.of(), FormatVersion.CURRENT, 0, false, false),
+                nowMillis);
     }
 
     /** Lets the time pass after which the gateway gives up its leader. */
@@ -162,7 +164,9 @@ class ShardStreamTest {
     private void announcePosition(long received, long sent) {
         var position = new LeaderAnnouncement.StreamPosition(bus.address(), 1, received, sent);
         stream.onLeaderAnnouncement(
-                new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(position), FormatVersion.CURRENT), nowMillis);
+                new LeaderAnnouncement(
+                        SHARD, "a", 1, "node.a", List.of(position), FormatVersion.CURRENT, 0, false, false),
+                nowMillis);
     }
 
     private void receiveEffects(long number) {
@@ -177,7 +181,8 @@ class ShardStreamTest {
         bus.shared().setBootstrapId(SHARD, "a");
 
         for (int format : List.of(16, 17)) {
-            stream.onLeaderAnnouncement(new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(), format), nowMillis);
+            stream.onLeaderAnnouncement(
+                    new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(), format, 0, false, false), nowMillis);
             stream.add(sinceFormat17, null);
             stream.add(new Command.ClientRequest(CALLER, Requests.release(CHANNEL, "l")), null);
             stream.flush();
@@ -191,7 +196,7 @@ class ShardStreamTest {
         bus.shared().setBootstrapId(SHARD, "first");
         for (String leader : List.of("node.dead", "node.busy")) {
             announceLeader("first", 1, leader);
-            new Pulse("node.busy", false, "").deliver(bus);
+            new Pulse("node.busy", false, "", 0).deliver(bus);
 
             nowMillis += Times.LEADER_LOST_MILLIS + 1;
             stream.onTick(nowMillis);

@@ -38,14 +38,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManagementVerticleTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private final PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private volatile ServiceState state = ServiceState.of(Condition.NO_LEADER, "no shard has a leader yet");
+    private volatile ServiceState state = ManagedNodes.stateWith(Condition.NO_LEADER, "no shard has a leader yet");
     private ManagementVerticle management;
     private Vertx vertx;
 
     @BeforeEach
     void start(Vertx vertx) throws Exception {
         this.vertx = vertx;
-        management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics);
+        management = new ManagementVerticle("127.0.0.1", 0, metrics, ManagedNodes.of(vertx, () -> state));
         Futures.await(vertx.deployVerticle(management));
     }
 
@@ -59,10 +59,10 @@ class ManagementVerticleTest {
         expectReply("/health/ready", 200, "{\"status\":\"ready\"}");
         expectReply("/health/started", 200, "{\"status\":\"started\"}");
 
-        state = ServiceState.of(Condition.DISK_FULL, "no space");
+        state = ManagedNodes.stateWith(Condition.DISK_FULL, "no space");
         expectReply("/health/ready", 200, body("limited", "disk_full", "no space"));
 
-        state = ServiceState.of(Condition.DRAINING, "draining");
+        state = ManagedNodes.stateWith(Condition.DRAINING, "draining");
         expectReply("/health/live", 200, "{\"status\":\"live\"}");
         expectReply("/health/started", 200, "{\"status\":\"started\"}");
         expectReply("/health/ready", 503, body("not ready", "draining", "draining"));
@@ -83,7 +83,7 @@ class ManagementVerticleTest {
     @Test
     @Tag(Tags.SLOW)
     void blockedEventLoop_failsLiveness() throws Exception {
-        management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics, 1_000);
+        management = new ManagementVerticle("127.0.0.1", 0, metrics, ManagedNodes.of(vertx, () -> state), 1_000);
         Futures.await(vertx.deployVerticle(management));
         CountDownLatch release = new CountDownLatch(1);
         Context other = ((VertxInternal) vertx).createEventLoopContext();
@@ -132,11 +132,6 @@ class ManagementVerticleTest {
 
     @Test
     void adminHandler_getsItsPathAndPathsBelow() throws Exception {
-        ManagementVerticle verticle = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics)
-                .administerWith(request -> request.response().end(request.method() + " " + request.path()));
-        Futures.await(vertx.deployVerticle(verticle));
-        management = verticle;
-
         assertThat(get("/admin").body()).isEqualTo("GET /admin");
         assertThat(get("/admin/locks?q=1").body()).isEqualTo("GET /admin/locks");
         assertThat(get("/administer").statusCode()).isEqualTo(404);
@@ -198,8 +193,9 @@ class ManagementVerticleTest {
 
     @Test
     void portInUse_failsTheDeployment() {
-        ManagementVerticle second = new ManagementVerticle("127.0.0.1", management.port(), () -> state, metrics);
         Vertx other = Vertx.vertx();
+        ManagementVerticle second =
+                new ManagementVerticle("127.0.0.1", management.port(), metrics, ManagedNodes.of(other, () -> state));
 
         assertThatThrownBy(() -> Futures.await(other.deployVerticle(second)))
                 .hasRootCauseInstanceOf(BindException.class);

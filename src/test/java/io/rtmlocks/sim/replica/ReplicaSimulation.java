@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
@@ -215,7 +216,8 @@ final class ReplicaSimulation {
                         bus,
                         clocks,
                         shard -> storage,
-                        BOOTSTRAP_ID.getBytes(StandardCharsets.UTF_8))
+                        BOOTSTRAP_ID.getBytes(StandardCharsets.UTF_8),
+                        new ConcurrentHashMap<>())
                 .open(ReplicaNode.SHARD, platform.asVertx(), context, clock, node);
     }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -78,7 +79,8 @@ class IdleTrafficTest {
                 node.bus,
                 node.clocks,
                 number -> null,
-                new byte[0]));
+                new byte[0],
+                new ConcurrentHashMap<>()));
         ReplicaGroup latest = new ReplicaGroup(9, names.subList(1, 4), List.of());
         node.process.every(500, () -> {
             shard.log().onMembershipChange(incarnations);

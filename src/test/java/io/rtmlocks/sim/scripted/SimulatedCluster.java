@@ -84,7 +84,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
     private final Map<String, Integer> formats = new HashMap<>();
-    private Function<String, NodeAddresses> addresses = node -> NodeAddresses.NONE;
+    private Function<String, NodeAddresses> addresses = node -> new NodeAddresses(List.of(), List.of());
     private int installedFormat = FormatVersion.CURRENT;
     private int createdFolders;
 

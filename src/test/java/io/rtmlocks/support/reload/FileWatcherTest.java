@@ -8,7 +8,7 @@ import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
-import io.rtmlocks.node.Node;
+import io.rtmlocks.node.TestNodes;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.rtmlocks.support.tls.WatchedCertificates;
@@ -91,7 +91,7 @@ class FileWatcherTest {
                 "RTM_MANAGEMENT_TOKEN_FILE", token.toString(),
                 "RTM_AUTH_MODE", "jwt",
                 "RTM_AUTH_HMAC_SECRET_FILE", secret.toString());
-        try (RunningNode node = RunningNode.startedBy((vertx, unused) -> Node.start(
+        try (RunningNode node = RunningNode.startedBy((vertx, unused) -> TestNodes.start(
                 vertx, ResolvedSettings.read(null, environment, Map.of()).toConfig()))) {
             int port = node.node().managementPort();
 
