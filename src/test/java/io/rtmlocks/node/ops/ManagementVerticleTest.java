@@ -159,7 +159,7 @@ class ManagementVerticleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/health", "/health/ready/", "/metricsx", "/admin"})
+    @ValueSource(strings = {"/", "/health", "/health/ready/", "/metricsx", "/adminx"})
     void unknownPath_is404AndNamesKnownPaths(String path) throws Exception {
         assertThat(get(path).statusCode()).isEqualTo(404);
         assertThat(get(path).body()).contains("/health/ready");
