@@ -386,7 +386,7 @@ final class AcquireCall {
     }
 
     /** Turns the pending acquire into a take-over if {@code terms} specifies one, and otherwise back into an ordinary wait. */
-    CompletableFuture<Void> changeWait(AcquireOptions terms, WaitChanges changes) {
+    CompletableFuture<Void> changeWait(AcquireOptions terms) {
         Requests.Request sent = request;
         if (state != State.ACQUIRING || !isWaiting || sent == null) {
             return CompletableFuture.failedFuture(notWaiting());
@@ -399,8 +399,21 @@ final class AcquireCall {
         Map<String, Object> fields = fieldsOfWait(sent);
         fields.putAll(terms.fields());
         CompletableFuture<Boolean> reply =
-                sent.wasSent() ? changes.send(fields) : CompletableFuture.completedFuture(false);
+                sent.wasSent() ? sendChange(fields) : CompletableFuture.completedFuture(false);
         return reply.thenAccept(isDone -> onWaitChanged(sent, terms, isDone));
+    }
+
+    /** Completes with whether the service has changed the wait: false if it has no such wait. */
+    private CompletableFuture<Boolean> sendChange(Map<String, Object> fields) {
+        return requests.startWithPriority("changeWait", fields).handle((reply, failure) -> {
+            if (!(failure instanceof LocksException refusal)) {
+                return true;
+            }
+            if (refusal.isWithoutWait()) {
+                return false;
+            }
+            throw refusal;
+        });
     }
 
     /** @param isDone whether the service has changed the wait of this request */

@@ -42,7 +42,6 @@ final class SessionLocks {
 
     private final Scheduler scheduler;
     private final Requests requests;
-    private final WaitChanges waitChanges;
     private final Proofs proofs;
     private final TurnOrder turnOrder;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
@@ -69,6 +68,7 @@ final class SessionLocks {
     private long checkMillis = Long.MAX_VALUE;
 
     private Runnable cancelCheck = () -> {};
+    private CompletableFuture<?> latestWaitChange = CompletableFuture.completedFuture(null);
     private Consumer<LockRef> unusedListener = lock -> {};
 
     /** The thread that has closed the client. */
@@ -77,7 +77,6 @@ final class SessionLocks {
     SessionLocks(Scheduler scheduler, Requests requests) {
         this.scheduler = scheduler;
         this.requests = requests;
-        this.waitChanges = new WaitChanges(requests);
         this.turnOrder = new TurnOrder(scheduler.loop(), this::onUnused);
         this.proofs = new Proofs(this, requests);
     }
@@ -232,8 +231,16 @@ final class SessionLocks {
     CompletableFuture<Void> changeWait(LockRef lock, AcquireOptions terms) {
         return Optional.ofNullable(locks.get(lock))
                 .flatMap(LockTurns::call)
-                .map(call -> waitChanges.inOrder(() -> call.changeWait(terms, waitChanges)))
+                .map(call -> changeWaitInOrder(call, terms))
                 .orElseGet(() -> CompletableFuture.failedFuture(AcquireCall.notWaiting()));
+    }
+
+    /** Starts a change when the earlier ones have ended, so that a retry cannot undo a later change. */
+    private CompletableFuture<Void> changeWaitInOrder(AcquireCall call, AcquireOptions terms) {
+        CompletableFuture<Void> result =
+                latestWaitChange.handle((value, failure) -> true).thenCompose(any -> call.changeWait(terms));
+        latestWaitChange = result;
+        return result;
     }
 
     // Replies and events
