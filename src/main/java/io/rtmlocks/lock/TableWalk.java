@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.lock.OperatorView.Listed;
 import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.lock.model.Described;
-import io.rtmlocks.lock.model.LockRef;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -27,11 +26,8 @@ public final class TableWalk {
 
     private final LockTable table;
 
-    /** A channel or a lock. The position of a channel has an empty lock name. */
-    public record Entry(LockRef position, Described summary) {}
-
     /** @param next the channel at which the next step begins; null at the end of the table */
-    public record Step(List<Entry> entries, @Nullable ChannelKey next) {
+    public record Step(List<Listed> entries, @Nullable ChannelKey next) {
 
         /** Leaves the entries beyond this number to the next step, which begins with all that is left of their channel. */
         public Step limit(int entriesMax) {
@@ -39,7 +35,7 @@ public final class TableWalk {
                     ? this
                     : new Step(
                             entries.subList(0, entriesMax),
-                            entries.get(entriesMax).position.channel());
+                            entries.get(entriesMax).position().channel());
         }
     }
 
@@ -53,8 +49,7 @@ public final class TableWalk {
                 from,
                 channel -> Stream.of(channel)
                         .filter(each -> selection.matches(each, table.uses))
-                        .map(each -> new Entry(
-                                new LockRef(each.key, ""), OperatorView.ChannelSummary.of(each, table.uses))));
+                        .map(each -> OperatorView.ChannelSummary.of(each, table.uses)));
     }
 
     /** @param from null for the first step */
@@ -63,15 +58,13 @@ public final class TableWalk {
                 from,
                 channel -> channel.locks.values().stream()
                         .filter(lock -> selection.matches(lock, table.uses))
-                        .map(lock -> new Entry(
-                                new LockRef(channel.key, lock.name()),
-                                OperatorView.LockSummary.of(lock, table.uses, null))));
+                        .map(lock -> OperatorView.LockSummary.of(lock, table.uses, null)));
     }
 
-    private Step step(@Nullable ChannelKey from, Function<Channel, Stream<Entry>> entriesOf) {
+    private Step step(@Nullable ChannelKey from, Function<Channel, Stream<Listed>> entriesOf) {
         OrderedMap<ChannelKey, Channel> all = table.channels.nonEmpty();
         Iterator<Channel> unvisited = from == null ? all.iterator() : all.iteratorFrom(from);
-        List<Entry> entries = new ArrayList<>();
+        List<Listed> entries = new ArrayList<>();
         for (int visits = 0; visits < VISITS_PER_STEP && entries.size() < ENTRIES_PER_STEP && unvisited.hasNext(); ) {
             Channel channel = unvisited.next();
             entriesOf.apply(channel).forEach(entries::add);

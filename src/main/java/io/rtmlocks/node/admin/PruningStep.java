@@ -47,9 +47,8 @@ final class PruningStep {
 
     Future<JsonObject> find() {
         return walk(step -> {
-            List<JsonObject> entries = step.entries().stream()
-                    .map(entry -> NodeQueryHandler.json(entry.summary()))
-                    .toList();
+            List<JsonObject> entries =
+                    step.entries().stream().map(NodeQueryHandler::json).toList();
             return Future.succeededFuture(resultOf(step).put("entries", entries));
         });
     }
