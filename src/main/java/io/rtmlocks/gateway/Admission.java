@@ -330,13 +330,4 @@ final class Admission {
                 + Cost.ofHoldings(session.grants().size() + session.requests().size());
         return load.begin(session.account().allowance(), cost, settings.deliveryTimeoutMs());
     }
-
-    /** @param lateMillis how late the periodic timer has fired, which shows how busy the gateway's thread is */
-    void onTick(long lateMillis) {
-        load.onTick(lateMillis);
-    }
-
-    boolean isOverloaded() {
-        return load.isOverloaded();
-    }
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the gateway's context.
  */
-final class Exemptions {
+record Exemptions(ShardSender shardSender, Uses uses) {
 
     private static final int USES_MAX = 5;
 
@@ -56,14 +56,6 @@ final class Exemptions {
                 counts = counts.isEmpty() ? counts : new HashMap<>();
             }
         }
-    }
-
-    private final ShardSender shardSender;
-    private final Uses uses;
-
-    Exemptions(ShardSender shardSender, Uses uses) {
-        this.shardSender = shardSender;
-        this.uses = uses;
     }
 
     /**

@@ -179,6 +179,7 @@ public final class GatewayVerticle extends VerticleBase {
     private SessionRegistry sessions;
     private ShardSender shardSender;
     private RequestTimeouts timeouts;
+    private GatewayLoad load;
     private Admission admission;
     private Subscriptions subscriptions;
     private ShardCalls calls;
@@ -260,7 +261,7 @@ public final class GatewayVerticle extends VerticleBase {
                 this::onStreamStarted,
                 command -> effects.onNotSent(command));
         timeouts = new RequestTimeouts(shardSender, settings.deliveryTimeoutMs(), settings.replyTimeoutMs());
-        GatewayLoad load = shared.load.addGateway();
+        load = shared.load.addGateway();
         Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
@@ -355,7 +356,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void sweep(long lateMillis) {
         long nowMillis = timers.millis();
-        admission.onTick(lateMillis);
+        load.onTick(lateMillis);
         shared.exemptions.sweep(shared.clocks.monotonicMillis());
         shardSender.onTick(nowMillis);
         timeouts.sweep(nowMillis);
@@ -468,7 +469,7 @@ public final class GatewayVerticle extends VerticleBase {
                 all.stream().mapToInt(session -> session.requests().size()).sum(),
                 timeouts.size(),
                 logins.waitingCount(),
-                admission.isOverloaded() ? 1 : 0,
+                load.isOverloaded() ? 1 : 0,
                 sessions.leftovers().bytes());
     }
 

@@ -56,8 +56,10 @@ final class RequestExecution {
             case CANCEL_ACQUIRE -> cancelAcquire((Request.CancelAcquire) request);
             case RELEASE_LOCK -> releaseLock((Request.ReleaseLock) request);
             case COMMIT_LOCK -> Releases.commit((Request.CommitLock) request, session, context);
-            case REVOKE_LOCK -> revokeLock((Request.RevokeLock) request);
-            case REMOVE_LOCK -> removeLock((Request.RemoveLock) request);
+            case REVOKE_LOCK ->
+                withLock(request, lock -> Releases.revoke(lock, session, (Request.RevokeLock) request, context));
+            case REMOVE_LOCK ->
+                withLock(request, lock -> Releases.remove(lock, session, (Request.RemoveLock) request, context));
             case REMOVE_CHANNEL -> ChannelRemoval.execute((Request.RemoveChannel) request, session, context);
             case ADMIT_WAITER ->
                 withLock(request, lock -> Moderation.admit(lock, (Request.AdmitWaiter) request, session, context));
@@ -212,14 +214,6 @@ final class RequestExecution {
         for (Grant grant : grants) {
             grant.lock.endOwnership(grant, null, Releases.causeOf(request, grant, context), session.userId, context);
         }
-    }
-
-    private void revokeLock(Request.RevokeLock request) {
-        withLock(request, lock -> Releases.revoke(lock, session, request, context));
-    }
-
-    private void removeLock(Request.RemoveLock request) {
-        withLock(request, lock -> Releases.remove(lock, session, request, context));
     }
 
     private void getLock(Request.GetLock request) {
