@@ -5,7 +5,6 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,13 +84,8 @@ public final class FrameWriter {
             ErrorCode code,
             String reason,
             @Nullable ErrorCause cause) {
-        return failure(id, utcMillis, operation == null ? code : code.forOperation(operation), out -> {
-            out.text("operation", operation == null ? "RTMOperation" : operation.failureName())
-                    .text("reason", reason);
-            if (cause != null) {
-                out.object("detail", detail -> detail.text("cause", cause.name()));
-            }
-        });
+        ErrorCode error = operation == null ? code : code.forOperation(operation);
+        return failure(id, utcMillis, error, reasonOf(operation, reason, cause), error.isRetryable());
     }
 
     /**
@@ -106,17 +101,19 @@ public final class FrameWriter {
             String reason,
             @Nullable ErrorCause cause,
             long retryAfterMillis) {
-        return failure(id, utcMillis, ErrorCode.RATE_LIMITED, out -> {
-            out.text("operation", operation.failureName()).text("reason", reason);
+        Described fields = out ->
+                out.fieldsOf(reasonOf(operation, reason, cause)).optionalNumber("retryAfterMs", retryAfterMillis);
+        return failure(id, utcMillis, ErrorCode.RATE_LIMITED, fields, true);
+    }
+
+    private static Described reasonOf(@Nullable Operation operation, String reason, @Nullable ErrorCause cause) {
+        return out -> {
+            out.text("operation", operation == null ? "RTMOperation" : operation.failureName())
+                    .text("reason", reason);
             if (cause != null) {
                 out.object("detail", detail -> detail.text("cause", cause.name()));
             }
-            out.optionalNumber("retryAfterMs", retryAfterMillis);
-        });
-    }
-
-    private static String failure(long id, long utcMillis, ErrorCode code, Described fields) {
-        return failure(id, utcMillis, code, fields, code.isRetryable());
+        };
     }
 
     private static String failure(long id, long utcMillis, ErrorCode code, Described fields, boolean isRetryable) {
@@ -133,7 +130,7 @@ public final class FrameWriter {
     public static List<String> snapshots(Effect.SubscriptionStarted snapshot) {
         List<String> frames = new ArrayList<>();
         if (snapshot.locks() != null) {
-            frames.add(lockSnapshot(snapshot.channel(), snapshot.seq(), snapshot.locks(), snapshot.utcMillis()));
+            frames.add(lockSnapshot(snapshot));
         }
         if (snapshot.storage() != null) {
             frames.add(event(snapshot.storage()));
@@ -145,24 +142,24 @@ public final class FrameWriter {
     }
 
     /** A snapshot of a channel's locks, for a client that starts to receive the channel's events. */
-    public static String lockSnapshot(ChannelKey channel, long seq, List<LockView> locks, long utcMillis) {
+    public static String lockSnapshot(Effect.SubscriptionStarted snapshot) {
         return JsonText.of(out -> out.text("event", "lock")
                 .text("eventType", "SNAPSHOT")
-                .channel(channel)
-                .list("snapshot", locks)
-                .number("seq", seq)
-                .number("timestamp", utcMillis));
+                .channel(snapshot.channel())
+                .list("snapshot", Objects.requireNonNull(snapshot.locks()))
+                .number("seq", snapshot.seq())
+                .number("timestamp", snapshot.utcMillis()));
     }
 
     /** Like {@link #lockSnapshot}, but packed, for a {@code compact} subscription to a large channel. */
-    public static String packedLockSnapshot(ChannelKey channel, long seq, List<LockView> locks, long utcMillis) {
+    public static String packedLockSnapshot(Effect.SubscriptionStarted snapshot) {
         return PackedList.frame(
-                locks,
+                Objects.requireNonNull(snapshot.locks()),
                 out -> out.text("event", "lock")
                         .text("eventType", "SNAPSHOT")
-                        .channel(channel)
-                        .number("seq", seq)
-                        .number("timestamp", utcMillis));
+                        .channel(snapshot.channel())
+                        .number("seq", snapshot.seq())
+                        .number("timestamp", snapshot.utcMillis()));
     }
 
     /** Several events in one frame, for a {@code compact} subscription. */

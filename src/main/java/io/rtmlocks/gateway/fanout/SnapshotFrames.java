@@ -6,7 +6,6 @@ import io.rtmlocks.gateway.upstream.CrowdedLocks;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.GrantRef;
-import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.ArrayList;
@@ -66,13 +65,7 @@ final class SnapshotFrames implements AutoCloseable {
         List<String> frames = new ArrayList<>();
         boolean isPacked = mayPack && form.options.form().isCompact();
         if (form.options.includes(EventKind.LOCK)) {
-            List<LockView> locks = Objects.requireNonNull(snapshot.locks());
-            frames.add(
-                    isPacked
-                            ? FrameWriter.packedLockSnapshot(
-                                    snapshot.channel(), snapshot.seq(), locks, snapshot.utcMillis())
-                            : FrameWriter.lockSnapshot(
-                                    snapshot.channel(), snapshot.seq(), locks, snapshot.utcMillis()));
+            frames.add(isPacked ? FrameWriter.packedLockSnapshot(snapshot) : FrameWriter.lockSnapshot(snapshot));
         }
         if (form.options.includes(EventKind.STORAGE)) {
             frames.add(FrameWriter.event(Objects.requireNonNull(snapshot.storage())));

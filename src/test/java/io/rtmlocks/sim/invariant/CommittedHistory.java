@@ -158,8 +158,7 @@ public final class CommittedHistory {
         } else if (effect instanceof Effect.ChannelRead read) {
             recordEffect(read.snapshot());
         } else if (effect instanceof Effect.SubscriptionStarted subscription && subscription.locks() != null) {
-            String frame = FrameWriter.lockSnapshot(
-                    subscription.channel(), subscription.seq(), subscription.locks(), subscription.utcMillis());
+            String frame = FrameWriter.lockSnapshot(subscription);
             recordEffect(new EventKey(subscription.channel(), subscription.seq(), true), frame);
         }
     }
