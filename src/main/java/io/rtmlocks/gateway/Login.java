@@ -463,7 +463,7 @@ final class Login implements PendingLogin {
                 first.channel(),
                 first.lockName(),
                 places.size() == 1 ? List.of() : lockNames,
-                new GrantTerms(first.mode() == Mode.SHARED, 0, false, 0, 0, null),
+                new GrantTerms(first.mode() == Mode.SHARED, 0, false, 0, 0, null, false, null, null),
                 new Request.WaitTerms(true, 0, false),
                 new Request.NewLock(false, 0, 0),
                 null);

@@ -94,7 +94,8 @@ final class MemoryGateway implements Transport {
         apply(new Command.SessionOnline(OPERATOR, 1, OPERATOR, NAME));
         Caller operator = new Caller(OPERATOR, 1, ++lastRequestOfOperator);
         ChannelKey key = new ChannelKey(ChannelType.MESSAGE, channel);
-        apply(new Command.ClientRequest(operator, new Request.RevokeLock(key, lockName, null, new Revocation("", ""))));
+        apply(new Command.ClientRequest(
+                operator, new Request.RevokeLock(key, lockName, null, new Revocation("", ""), 0)));
     }
 
     void disconnect(String userId) {

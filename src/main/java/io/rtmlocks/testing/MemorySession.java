@@ -87,12 +87,7 @@ final class MemorySession {
 
     boolean isSubscribedTo(ChannelKey channel, EventKind kind) {
         Request.Subscribe request = subscriptions.get(channel);
-        return request != null
-                && switch (kind) {
-                    case LOCK -> request.withLock();
-                    case STORAGE -> request.withStorage();
-                    case QUEUE -> request.withQueue();
-                };
+        return request != null && request.includes(kind);
     }
 
     /** Postpones a request for a ticket if an acquire of its lock is pending, in place of any earlier such request. */

@@ -332,7 +332,7 @@ public final class RequestFrame {
     private Request remove(ChannelKey channel) {
         long fencingToken = fields.number(FENCING_TOKEN);
         boolean wasSeenFree = fields.has(FENCING_TOKEN) && fencingToken == 0;
-        return new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE) || wasSeenFree, fencingToken);
+        return new Request.RemoveLock(channel, lockName(), fields.flag(ONLY_IF_FREE) || wasSeenFree, fencingToken, 0);
     }
 
     Commit commit() {

@@ -115,13 +115,13 @@ public final class RightsMatrix {
             case ASK_FOR_LOCK -> new Request.AskForLock(ROOM, DOOR, "");
             case CHANGE_WAIT -> new Request.ChangeWait(ROOM, DOOR, 0, null);
             case GET_TICKET -> new Request.GetLock(ROOM, false, DOOR, 0);
-            case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0, 0, false);
+            case SET_LOCK -> new Request.SetLock(ROOM, DOOR, 30, true, false, 0, 0, 0, false, 0);
             case ACQUIRE_LOCK -> Requests.acquireExisting(ROOM, DOOR, null);
             case CANCEL_ACQUIRE -> new Request.CancelAcquire(ROOM, DOOR, 0);
             case RELEASE_LOCK -> Requests.release(ROOM, DOOR);
             case COMMIT_LOCK -> new Request.CommitLock(ROOM, DOOR, 0, List.of(), new Commit(List.of(), -1, false));
             case REVOKE_LOCK -> Requests.revoke(ROOM, DOOR);
-            case REMOVE_LOCK -> new Request.RemoveLock(ROOM, DOOR, false);
+            case REMOVE_LOCK -> new Request.RemoveLock(ROOM, DOOR, false, 0, 0);
             case ADMIT_WAITER -> new Request.AdmitWaiter(ROOM, DOOR, "bob");
             case MOVE_WAITER -> new Request.MoveWaiter(ROOM, DOOR, "bob", 1);
             case DROP_WAITER -> new Request.DropWaiter(ROOM, DOOR, "", "");

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class CallRecordsTest {
 
     private static final Request WRITE = write("c", 1, "v");
-    private static final Request REFUSED = new Request.RemoveLock(channel("c"), "none", false);
+    private static final Request REFUSED = new Request.RemoveLock(channel("c"), "none", false, 0, 0);
 
     private final TableFiller filler = new TableFiller();
     private final CallRecords records = filler.table.callRecords();
@@ -33,7 +33,7 @@ class CallRecordsTest {
 
     private void limitRecordsTo(long bytes) {
         long none = Long.MAX_VALUE;
-        filler.apply(new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, bytes)));
+        filler.apply(new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, bytes, 0, 0)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class CallRecordsTest {
         flood("mallory");
         long none = Long.MAX_VALUE;
 
-        filler.apply(new Command.QuotaChanged(new StateQuota(0, none, List.of(), none, none, none, 20_000)));
+        filler.apply(new Command.QuotaChanged(new StateQuota(0, none, List.of(), none, none, none, 20_000, 0, 0)));
 
         assertThat(filler.call("shop", "order", WRITE).rejection()).isEqualTo(Rejection.keysFull());
     }
@@ -147,7 +147,7 @@ class CallRecordsTest {
         table.apply(
                 1,
                 new Moment(0, 0),
-                new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, 1)));
+                new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, 1, 0, 0)));
         Call call = new Call("shop", "g", Call.WITH_KEY_MILLIS, 0);
 
         table.apply(2, new Moment(0, 0), new Command.ClientRequest(new Caller("one", 1, 1), WRITE, call));

@@ -33,7 +33,7 @@ class CallsWithoutRoomTest {
 
     private void limitUsersTo(long bytes) {
         apply(new Command.QuotaChanged(
-                new StateQuota(Long.MAX_VALUE, bytes, List.of(), Long.MAX_VALUE, Long.MAX_VALUE, 0, 0)));
+                new StateQuota(Long.MAX_VALUE, bytes, List.of(), Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0)));
     }
 
     private List<Effect> apply(Command command) {

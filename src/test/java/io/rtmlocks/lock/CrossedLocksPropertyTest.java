@@ -105,7 +105,7 @@ class CrossedLocksPropertyTest {
                         CHANNEL,
                         wanted.get(from),
                         to == from + 1 ? List.of() : List.copyOf(wanted.subList(from, to)),
-                        new GrantTerms(random.nextInt(3) == 0, 0, false, 0, 0, null),
+                        new GrantTerms(random.nextInt(3) == 0, 0, false, 0, 0, null, false, null, null),
                         new Request.WaitTerms(true, 0, false),
                         new Request.NewLock(true, 0, random.nextInt(3)),
                         null));

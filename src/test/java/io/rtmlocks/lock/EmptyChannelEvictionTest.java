@@ -44,7 +44,7 @@ class EmptyChannelEvictionTest {
 
     private void acquireAndRemove(ChannelKey channel) {
         acquire(channel);
-        apply(new Command.ClientRequest(nextCaller(), new Request.RemoveLock(channel, "lock", false)));
+        apply(new Command.ClientRequest(nextCaller(), new Request.RemoveLock(channel, "lock", false, 0, 0)));
     }
 
     private static ChannelKey channel(int number) {

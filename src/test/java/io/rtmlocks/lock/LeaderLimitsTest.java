@@ -68,7 +68,7 @@ class LeaderLimitsTest {
     private static Reply setLock(LockTable table, String lock) {
         long index = table.lastIndex() + 1;
         Command request = new Command.ClientRequest(
-                new Caller("s", 1, index), new Request.SetLock(CHANNEL, lock, 0, false, false, 0, 0, 0, false));
+                new Caller("s", 1, index), new Request.SetLock(CHANNEL, lock, 0, false, false, 0, 0, 0, false, 0));
         return table.apply(index, NOW, request).stream()
                 .filter(Effect.Replied.class::isInstance)
                 .map(effect -> ((Effect.Replied) effect).stampedReply().reply())

@@ -65,7 +65,7 @@ class ListsWithoutRoomTest {
         reply("alice/1", "acquireLock A,B create keep=900 note=cart");
         reply("alice/1", "setLock C");
         apply(new Command.QuotaChanged(
-                new StateQuota(0, Long.MAX_VALUE, List.of(), Long.MAX_VALUE, Long.MAX_VALUE, 0, 0)));
+                new StateQuota(0, Long.MAX_VALUE, List.of(), Long.MAX_VALUE, Long.MAX_VALUE, 0, 0, 0, 0)));
     }
 
     private List<Effect> apply(Command command) {

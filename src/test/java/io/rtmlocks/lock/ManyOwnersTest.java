@@ -79,7 +79,8 @@ class ManyOwnersTest {
                         CHANNEL,
                         "l",
                         List.of(),
-                        new GrantTerms(true, 0, false, 0, 0, null).withProfile(new Profile("User " + session, "")),
+                        new GrantTerms(true, 0, false, 0, 0, null, false, null, null)
+                                .withProfile(new Profile("User " + session, "")),
                         new Request.WaitTerms(false, 0, false),
                         new Request.NewLock(true, 0, 0),
                         null)));

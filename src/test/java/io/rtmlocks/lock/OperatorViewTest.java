@@ -154,7 +154,7 @@ class OperatorViewTest {
         utcMillis = 2_000;
         request(new Request.RemoveLock(channel(1), "first", false, 0, 1_000));
         request(new Request.RemoveChannel(channel(1), 999));
-        request(new Request.RemoveLock(channel(2), "first", false));
+        request(new Request.RemoveLock(channel(2), "first", false, 0, 0));
 
         assertThat(channelsUnusedSince(601_000)).containsExactly("c0001");
     }
@@ -218,8 +218,8 @@ class OperatorViewTest {
                 view.locks(new OperatorView.ListQuery(null, "c299", false, false, Selection.ALL, null, 2));
 
         assertThat(listing.searchSlice()).isFalse();
-        request(new Request.RemoveLock(channel(1_000), "l", false));
-        request(new Request.RemoveLock(channel(2_990), "l", false));
+        request(new Request.RemoveLock(channel(1_000), "l", false, 0, 0));
+        request(new Request.RemoveLock(channel(2_990), "l", false, 0, 0));
         assertThat(listing.searchSlice()).isFalse();
         assertThat(listing.searchSlice()).isTrue();
 

@@ -29,10 +29,10 @@ class PreviousTokenTest {
     @ValueSource(strings = {"lasting", "removed"})
     void afterARestoreFromABackup_itIsUnknown(String lockName) {
         apply(new Command.VersionRaised(FormatVersion.CURRENT));
-        request(new Request.SetLock(CHANNEL, "lasting", 0, false, false, 0, 0, 0, false));
+        request(new Request.SetLock(CHANNEL, "lasting", 0, false, false, 0, 0, 0, false, 0));
         acquireAndRelease("lasting");
         acquireAndRelease("removed");
-        request(new Request.RemoveLock(CHANNEL, "removed", false));
+        request(new Request.RemoveLock(CHANNEL, "removed", false, 0, 0));
 
         table = table.snapshot().afterRestore(0, 0).toTable();
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /** Requests with ordinary values, for tests to which only few of them matter. */
 public final class Requests {
 
+    /** The terms of a request without any options. */
+    public static final GrantTerms DEFAULT_TERMS = new GrantTerms(false, 0, false, 0, 0, null, false, null, null);
+
     private Requests() {}
 
     /** Makes the lock if it does not exist. */
@@ -24,7 +27,7 @@ public final class Requests {
                 channel,
                 lockName,
                 List.of(),
-                GrantTerms.DEFAULT,
+                DEFAULT_TERMS,
                 new Request.WaitTerms(retry, 0, retry),
                 new Request.NewLock(true, ttlSeconds, 0),
                 null);
@@ -37,7 +40,7 @@ public final class Requests {
                 channel,
                 lockName,
                 List.of(),
-                GrantTerms.DEFAULT,
+                DEFAULT_TERMS,
                 new Request.WaitTerms(false, 0, false),
                 new Request.NewLock(false, 0, 0),
                 takeOver);
@@ -48,6 +51,6 @@ public final class Requests {
     }
 
     public static Request.RevokeLock revoke(ChannelKey channel, String lockName) {
-        return new Request.RevokeLock(channel, lockName, null, new Revocation("", ""));
+        return new Request.RevokeLock(channel, lockName, null, new Revocation("", ""), 0);
     }
 }

@@ -218,7 +218,7 @@ final class SessionCommands {
                 yield new Request.CommitLock(channel, firstOf(name), token(line), listOf(name), commit(line));
             }
             case "revokeLock" -> revoke(channel, line);
-            case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"), token(line));
+            case "removeLock" -> new Request.RemoveLock(channel, line.word(), line.flag("onlyIfFree"), token(line), 0);
             case "getTicket" -> new Request.GetLock(channel, false, line.word(), token(line));
             case "getLock" ->
                 new Request.GetLock(

@@ -43,7 +43,7 @@ class SkippedRequestTest {
         for (long id = 3; id < 30; id++) {
             apply(request(id, Requests.release(CHANNEL, "other")));
         }
-        apply(new Command.QuotaChanged(new StateQuota(ROOM, ROOM, List.of(), 0, ROOM, 0, 0)));
+        apply(new Command.QuotaChanged(new StateQuota(ROOM, ROOM, List.of(), 0, ROOM, 0, 0, 0, 0)));
         Request release = new Request.ReleaseLock(CHANNEL, "l", 0, List.of(), "", false, 1);
 
         List<Effect> effects = table.skip(++index, NOW, request(2, release));

@@ -46,7 +46,7 @@ class StateBytesTest {
 
     private static final String LONG = "n".repeat(240);
     private static final String WIDE = "鍵".repeat(80);
-    private static final GrantTerms SHARED = new GrantTerms(true, 0, false, 0, 0, null);
+    private static final GrantTerms SHARED = new GrantTerms(true, 0, false, 0, 0, null, false, null, null);
     private static final GrantTerms RICH = new GrantTerms(
             false,
             600,
@@ -73,7 +73,7 @@ class StateBytesTest {
         all.put("channels", ofSessionThatLeft(2_000, (table, i) -> table.send("s", setLock(LONG + i, WIDE))));
         all.put("empty channels", ofSessionThatLeft(2_000, (table, i) -> {
             table.send("s", setLock("c" + i, "l"));
-            table.send("s", new Request.RemoveLock(channel("c" + i), "l", false));
+            table.send("s", new Request.RemoveLock(channel("c" + i), "l", false, 0, 0));
         }));
         all.put("small items", ofSessionThatLeft(20, (table, i) -> table.send("s", write("c" + i, 500, "x"))));
         all.put(
@@ -91,7 +91,7 @@ class StateBytesTest {
         Map<String, Workload> all = new LinkedHashMap<>();
         all.put("keys of leases", new Workload(2_000, (table, i) -> {
             Lease lease = new Lease(session(i) + ".1", "shop", "", 1);
-            table.call("shop", session(i), acquire("c", List.of("l"), GrantTerms.DEFAULT.asLease(60, lease), 0));
+            table.call("shop", session(i), acquire("c", List.of("l"), Requests.DEFAULT_TERMS.asLease(60, lease), 0));
             table.call("shop", session(-i - 1), new Lease.End(channel("c"), lease.id(), 0));
         }));
         all.put(
@@ -104,13 +104,13 @@ class StateBytesTest {
                         (table, i) -> table.call(
                                 "user-" + i,
                                 session(i),
-                                new Request.SetLock(channel("c"), "l", 0, true, false, 0, 0, 0, false))));
+                                new Request.SetLock(channel("c"), "l", 0, true, false, 0, 0, 0, false, 0))));
         all.put(
                 "keys of refusals",
                 new Workload(
                         2_000,
                         (table, i) -> table.call(
-                                "shop", session(i), new Request.RemoveLock(channel("c"), "seat-" + i, false))));
+                                "shop", session(i), new Request.RemoveLock(channel("c"), "seat-" + i, false, 0, 0))));
         return all;
     }
 
@@ -122,7 +122,7 @@ class StateBytesTest {
                         2_000,
                         (table, i) -> table.send(
                                 online(table, i / 100),
-                                acquire("c" + i / 10, List.of("l" + i), GrantTerms.DEFAULT, 0))));
+                                acquire("c" + i / 10, List.of("l" + i), Requests.DEFAULT_TERMS, 0))));
         all.put("kept locks with notes", new Workload(1_000, (table, i) -> {
             table.send(online(table, i), acquire("c", List.of(LONG + i), RICH, 0));
             table.apply(new Command.SessionOffline(session(i), 1));
@@ -139,7 +139,7 @@ class StateBytesTest {
                         2_000,
                         (table, i) -> table.send(
                                 online(table, i / 1_000),
-                                acquire("c", List.of("l" + i % 1_000), GrantTerms.DEFAULT, 0))));
+                                acquire("c", List.of("l" + i % 1_000), Requests.DEFAULT_TERMS, 0))));
         all.put(
                 "waiters for lists",
                 new Workload(
@@ -151,10 +151,10 @@ class StateBytesTest {
                                         IntStream.range(0, 100)
                                                 .mapToObj(n -> "seat-" + n)
                                                 .toList(),
-                                        GrantTerms.DEFAULT,
+                                        Requests.DEFAULT_TERMS,
                                         0))));
         all.put("grants and releases", new Workload(2_000, (table, i) -> {
-            table.send(online(table, i / 300), acquire("c", List.of("l"), GrantTerms.DEFAULT, 0));
+            table.send(online(table, i / 300), acquire("c", List.of("l"), Requests.DEFAULT_TERMS, 0));
             table.send(session(i / 300), Requests.release(channel("c"), "l"));
         }));
         all.put(
@@ -165,8 +165,8 @@ class StateBytesTest {
                 "replies to writes",
                 new Workload(200, (table, i) -> table.send(online(table, i / 5), write("c", 100, "x"))));
         all.put("losses", new Workload(2_000, (table, i) -> {
-            table.send(online(table, i / 20), acquire("c", List.of("l"), GrantTerms.DEFAULT, 0));
-            table.send(session(i / 20), new Request.RevokeLock(channel("c"), "l", null, new Revocation("", WIDE)));
+            table.send(online(table, i / 20), acquire("c", List.of("l"), Requests.DEFAULT_TERMS, 0));
+            table.send(session(i / 20), new Request.RevokeLock(channel("c"), "l", null, new Revocation("", WIDE), 0));
         }));
         return all;
     }

@@ -77,7 +77,7 @@ public final class TableFiller {
     }
 
     public static Request setLock(String channel, String lockName) {
-        return new Request.SetLock(channel(channel), lockName, 0, false, false, 0, 0, 0, false);
+        return new Request.SetLock(channel(channel), lockName, 0, false, false, 0, 0, 0, false, 0);
     }
 
     public static Request write(String channel, int keys, String value) {

@@ -60,7 +60,7 @@ class EffectRouterTest {
                     new Caller("s" + i, 1, 1), new Request.Subscribe(CHANNEL, true, false, false)));
         }
         run(new Command.ClientRequest(
-                new Caller("s0", 1, 2), new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, false)));
+                new Caller("s0", 1, 2), new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, false, 0)));
         sentGateways.clear();
         sentEffects.clear();
 
@@ -214,7 +214,7 @@ class EffectRouterTest {
     void renewedSnapshot_containsEmptyQueues() {
         run(new Command.SessionOnline("s", 1, "u", "g0"));
         run(new Command.ClientRequest(
-                new Caller("s", 1, 1), new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, false)));
+                new Caller("s", 1, 1), new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, false, 0)));
 
         assertThat(snapshotQueues(2)).isEmpty();
         assertThat(snapshotQueues(0)).containsExactly(new QueueView(CHANNEL, "l", 0, List.of(), List.of()));

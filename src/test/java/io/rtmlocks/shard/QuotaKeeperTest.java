@@ -82,7 +82,7 @@ class QuotaKeeperTest {
 
     /** As large as a write, but not permanent. */
     private Request nextGrant() {
-        GrantTerms terms = new GrantTerms(false, 0, false, 0, 0, VALUE);
+        GrantTerms terms = new GrantTerms(false, 0, false, 0, 0, VALUE, false, null, null);
         return TableFiller.acquire("c" + channels++, List.of("l"), terms, 0);
     }
 
@@ -131,9 +131,9 @@ class QuotaKeeperTest {
 
     private static void hold(Shard shard, int count) {
         for (int i = 0; i < count; i++) {
-            assertThat(shard.send("alice", TableFiller.acquire("hall", List.of("seat"), GrantTerms.DEFAULT, 0)))
+            assertThat(shard.send("alice", TableFiller.acquire("hall", List.of("seat"), Requests.DEFAULT_TERMS, 0)))
                     .isNull();
-            shard.send("alice", new Request.RemoveLock(TableFiller.channel("hall"), "seat", false));
+            shard.send("alice", new Request.RemoveLock(TableFiller.channel("hall"), "seat", false, 0, 0));
         }
     }
 
@@ -220,7 +220,7 @@ class QuotaKeeperTest {
         Shard first = shards.get(0);
         for (int i = 0; i < 20_000; i++) {
             String channel = "record" + i;
-            assertThat(first.send("alice", TableFiller.acquire(channel, List.of("l"), GrantTerms.DEFAULT, 0)))
+            assertThat(first.send("alice", TableFiller.acquire(channel, List.of("l"), Requests.DEFAULT_TERMS, 0)))
                     .isNull();
             first.send("alice", Requests.release(channel(channel), "l"));
         }

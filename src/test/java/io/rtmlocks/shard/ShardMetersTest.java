@@ -35,7 +35,7 @@ class ShardMetersTest {
                 new ChannelKey(ChannelType.MESSAGE, "c"),
                 "l",
                 List.of(),
-                new GrantTerms(false, 0, false, 30, 0, null),
+                new GrantTerms(false, 0, false, 30, 0, null, false, null, null),
                 new Request.WaitTerms(false, 0, false),
                 new Request.NewLock(true, 0, 0),
                 null,

@@ -59,11 +59,7 @@ final class Subscriber {
     record Options(Request.Subscribe kinds, EventForm form) {
 
         boolean includes(EventKind kind) {
-            return switch (kind) {
-                case LOCK -> kinds.withLock();
-                case STORAGE -> kinds.withStorage();
-                case QUEUE -> kinds.withQueue();
-            };
+            return kinds.includes(kind);
         }
     }
 

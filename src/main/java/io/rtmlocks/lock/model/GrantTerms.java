@@ -28,20 +28,6 @@ public record GrantTerms(
         @Since(15) @Nullable Profile profile,
         @Since(15) @Nullable Lease lease) {
 
-    /** The terms of a request without any options. */
-    public static final GrantTerms DEFAULT = new GrantTerms(false, 0, false, 0, 0, null);
-
-    /** Creates terms without the components that format 15 added. */
-    public GrantTerms(
-            boolean isShared,
-            long maxHoldSeconds,
-            boolean withWaiters,
-            long keepSeconds,
-            long minHoldSeconds,
-            @Nullable String note) {
-        this(isShared, maxHoldSeconds, withWaiters, keepSeconds, minHoldSeconds, note, false, null, null);
-    }
-
     public GrantTerms withProfile(Profile newProfile) {
         return new GrantTerms(
                 isShared,

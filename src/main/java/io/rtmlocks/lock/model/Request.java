@@ -127,30 +127,6 @@ public sealed interface Request {
             @Since(22) long moderation)
             implements Request {
 
-        /** Creates a request that says nothing about moderation. */
-        public SetLock(
-                ChannelKey channel,
-                String lockName,
-                long ttlSeconds,
-                boolean keepExisting,
-                boolean updateExisting,
-                long maxHoldSeconds,
-                long maxHolders,
-                long fixedHold,
-                boolean isTemporary) {
-            this(
-                    channel,
-                    lockName,
-                    ttlSeconds,
-                    keepExisting,
-                    updateExisting,
-                    maxHoldSeconds,
-                    maxHolders,
-                    fixedHold,
-                    isTemporary,
-                    0);
-        }
-
         @Override
         public Operation operation() {
             return Operation.SET_LOCK;
@@ -341,10 +317,6 @@ public sealed interface Request {
             @Since(22) long fencingToken)
             implements Request {
 
-        public RevokeLock(ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) {
-            this(channel, lockName, owner, revocation, 0);
-        }
-
         @Override
         public Operation operation() {
             return Operation.REVOKE_LOCK;
@@ -363,14 +335,6 @@ public sealed interface Request {
             @Since(22) long fencingToken,
             @Since(22) long unusedSinceUtcMillis)
             implements Request {
-
-        public RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree, long fencingToken) {
-            this(channel, lockName, onlyIfFree, fencingToken, 0);
-        }
-
-        public RemoveLock(ChannelKey channel, String lockName, boolean onlyIfFree) {
-            this(channel, lockName, onlyIfFree, 0);
-        }
 
         @Override
         public Operation operation() {
@@ -438,12 +402,8 @@ public sealed interface Request {
             @Since(22) boolean isWhole)
             implements Request {
 
-        public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken, String only) {
-            this(channel, withQueue, lockName, fencingToken, only, false);
-        }
-
         public GetLock(ChannelKey channel, boolean withQueue, String lockName, long fencingToken) {
-            this(channel, withQueue, lockName, fencingToken, "");
+            this(channel, withQueue, lockName, fencingToken, "", false);
         }
 
         @Override
@@ -506,6 +466,15 @@ public sealed interface Request {
      * channel, this stops the countdown.
      */
     record Subscribe(ChannelKey channel, boolean withLock, boolean withStorage, boolean withQueue) implements Request {
+
+        public boolean includes(EventKind kind) {
+            return switch (kind) {
+                case LOCK -> withLock;
+                case STORAGE -> withStorage;
+                case QUEUE -> withQueue;
+            };
+        }
+
         @Override
         public Operation operation() {
             return Operation.SUBSCRIBE;

@@ -38,27 +38,6 @@ public record StateQuota(
 
     private static final int EMPTY_CHANNELS_DIVISOR = 16;
 
-    /** A quota without separate limits for unused locks and for permanent state. */
-    public StateQuota(
-            long bytesMax,
-            long userBytesMax,
-            List<String> usersAtShare,
-            long spareReplyBytesMax,
-            long shardShareBytes,
-            long journalBytesMax,
-            long callRecordBytesMax) {
-        this(
-                bytesMax,
-                userBytesMax,
-                usersAtShare,
-                spareReplyBytesMax,
-                shardShareBytes,
-                journalBytesMax,
-                callRecordBytesMax,
-                0,
-                0);
-    }
-
     public long roomOfJournal() {
         return journalBytesMax == 0 ? shardShareBytes / JOURNAL_DIVISOR : journalBytesMax;
     }

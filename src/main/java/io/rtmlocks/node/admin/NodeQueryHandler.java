@@ -86,7 +86,8 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                                 query.channel(),
                                 query.lockName(),
                                 query.parameters().getBoolean("onlyIfFree", false),
-                                query.fencingToken()));
+                                query.fencingToken(),
+                                0));
             case DISCONNECT -> disconnect(sessionFilter(query.parameters()));
             case REFUSED_EVENTS ->
                 queryReplicas(NodeQueryHandler::refusedEvents).map(replicas -> JsonObject.of("shards", replicas));

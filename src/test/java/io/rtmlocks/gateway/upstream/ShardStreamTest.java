@@ -177,7 +177,7 @@ class ShardStreamTest {
     @Test
     void requestOfALaterFormat_isRefusedUntilTheShardKnowsIt() {
         Command.ClientRequest sinceFormat17 =
-                new Command.ClientRequest(CALLER, new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, true));
+                new Command.ClientRequest(CALLER, new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, true, 0));
         bus.shared().setBootstrapId(SHARD, "a");
 
         for (int format : List.of(16, 17)) {

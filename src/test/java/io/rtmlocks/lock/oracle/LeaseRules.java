@@ -87,7 +87,7 @@ final class LeaseRules {
         model.cancelTimer("lease", own);
         oracle.grantTimes.startHold(
                 own, Math.min(GrantTimeRules.holdMillis(own), Math.max(0, model.leftMillis("end", own))));
-        oracle.grantTimes.restartKeep(own, new GrantTerms(false, 0, false, seconds, 0, null));
+        oracle.grantTimes.restartKeep(own, new GrantTerms(false, 0, false, seconds, 0, null, false, null, null));
         oracle.grants.leave(own, LockEvent.Type.RELEASED, LockEvent.Cause.LOGOUT, own.session.userId);
     }
 

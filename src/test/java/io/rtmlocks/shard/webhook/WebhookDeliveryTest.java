@@ -4,13 +4,13 @@ package io.rtmlocks.shard.webhook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Glob;
-import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Request;
@@ -275,13 +275,13 @@ class WebhookDeliveryTest {
                 key,
                 lockName,
                 List.of(),
-                GrantTerms.DEFAULT,
+                Requests.DEFAULT_TERMS,
                 new Request.WaitTerms(false, 0, false),
                 new Request.NewLock(true, 0, 0),
                 null);
         apply(new Command.ClientRequest(new Caller("s", 1, ++lastRequestId), acquire));
         apply(new Command.ClientRequest(
-                new Caller("s", 1, ++lastRequestId), new Request.RemoveLock(key, lockName, false)));
+                new Caller("s", 1, ++lastRequestId), new Request.RemoveLock(key, lockName, false, 0, 0)));
     }
 
     private void apply(Command command) {

@@ -72,7 +72,7 @@ final class PastOracle {
                     .run(() -> node.shard()
                             .executeAsOperator(
                                     "writer-" + lock,
-                                    new Request.SetLock(channel, lock, 0, false, false, 0, 0, 0, false))
+                                    new Request.SetLock(channel, lock, 0, false, false, 0, 0, 0, false, 0))
                             .onSuccess(reply -> acknowledged.add(lock)));
         }
     }
