@@ -1011,11 +1011,9 @@ export class LockLostError extends RtmError {
 /**
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out. It sends a
  * large batch a few hundred calls at a time, and calls for a held or awaited lock, such as releases and take-overs, do not wait for it.
- * A loop can make 100,000 calls without awaiting them. After the first thousand, it only checks their arguments and queues them, and a
- * release, commit or cancellation queues behind the calls that it must not overtake. Such a loop still blocks for some seconds, which a
- * held lock's `ttl` must cover. Time limits apply as usual, so a batch of any size is served only if it consists of acquires that wait
- * for one lock each without a timeout. Await other calls a few hundred at a time. `removeChannel`, a logout, leaving the page and a
- * dismissal by the service handle the queued calls without a pause, which can take long enough to lose a held lock.
+ * A loop can make 100,000 calls without awaiting them. Up to a thousand calls of each kind are under way. The others wait in the client,
+ * and so does a call that must not overtake them. A call that has waited there for `requestTimeoutMs`, or for its own `timeoutMs`, fails
+ * with -14009 and has no effect. Releases, commits, cancellations and waits without a timeout stay until it is their turn.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,

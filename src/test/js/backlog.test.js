@@ -27,6 +27,16 @@ function watch(calls) {
   return () => [...new Set(outcomes)];
 }
 
+/** The operations in the order in which they took effect. A request that has overtaken another one is repeated. */
+const lastAttempts = (ops) => ops.filter((op, i) => ops.lastIndexOf(op) === i);
+
+/** Makes further calls of most kinds wait in the client. */
+function fillLanes(rtm) {
+  watch(times(BATCH, () => rtm.storage.getChannelMetadata({ channel: "rows" })));
+  watch(times(BATCH, () => rtm.lock.getLock({ channel: "rows", only: "0" })));
+  watch(times(BATCH, (i) => rtm.lock.acquireLock({ channel: "rows", lockName: `${i}` })));
+}
+
 /** Starts a batch that makes no progress for some seconds. */
 async function stuckBatch({ service, advance, alice }, options) {
   times(BATCH, () => service.refuseNext("acquireLock", RATE_LIMITED));
@@ -80,11 +90,13 @@ test(
   "timeout_countsFromTheCall",
   inWorld(async (world) => {
     const rtm = await (await world.page()).loggedIn();
-    watch(times(BATCH, (i) => rtm.lock.setLock(row(i))));
+    const controller = new AbortController();
+    watch(batchOf(rtm, { timeoutMs: 5000, signal: controller.signal }));
     watch([rtm.lock.withLock({ ...ONE, timeoutMs: 1000 }, nothing)]);
+    controller.abort();
     world.time.freeze(400);
     await world.time.advance(10);
-    const { timeoutMs } = world.last.received.find(({ op }) => op === "acquireLock");
+    const { timeoutMs } = world.last.received.find(({ channel }) => channel === DOC.channel);
     assert.ok(timeoutMs > 580 && timeoutMs <= 600, `${timeoutMs}`);
   }),
 );
@@ -111,14 +123,14 @@ for (const [op, call] of Object.entries({
   test(
     `${op}_followsTheEarlierCallsForItsLock_pastAnAbortedOne`,
     inMemory(async ({ advance, alice, sent }) => {
-      watch(times(BATCH, () => alice.storage.getChannelMetadata({ channel: "rows" })));
+      fillLanes(alice);
       const controller = new AbortController();
       watch([alice.lock.setLock(DOC), alice.lock.withLock({ ...ONE, signal: controller.signal }, nothing)]);
       controller.abort();
       watch([call(alice)]);
       await advance(3000);
       const ops = sent.filter((frame) => frame.channel === DOC.channel || frame.op === op).map((frame) => frame.op);
-      assert.deepEqual(ops, ["setLock", op]);
+      assert.deepEqual(lastAttempts(ops), ["setLock", op]);
     }),
   );
 }
@@ -230,13 +242,11 @@ test(
   }),
 );
 
-const busyWithReads = (rtm) => watch(times(BATCH, () => rtm.storage.getChannelMetadata({ channel: "rows" })));
-
 test(
   "removeChannel_followsAnEarlierListOfItsLocks",
   inMemory(async ({ alice }) => {
     await alice.lock.setLock(DOC);
-    busyWithReads(alice);
+    fillLanes(alice);
     const [{ locks }] = await Promise.all([alice.lock.getLock({ channel: DOC.channel }), alice.removeChannel(DOC.channel)]);
     assert.equal(locks.length, 1);
   }),
@@ -260,11 +270,12 @@ test(
 test(
   "waitingRelease_isNotOvertakenByLaterCallsForItsLock",
   inMemory(async ({ advance, alice, sent }) => {
-    busyWithReads(alice);
+    fillLanes(alice);
     watch([alice.lock.acquireLock(ONE), alice.lock.releaseLock(DOC), alice.lock.removeLock(DOC)]);
     await advance(3000);
-    const ops = sent.filter(({ channel }) => channel === DOC.channel).map(({ op }) => op);
-    assert.deepEqual(ops.slice(0, 3), ["acquireLock", "releaseLock", "removeLock"]);
+    const ofApp = sent.filter(({ channel, fencingToken }) => channel === DOC.channel && !fencingToken);
+    const ops = ofApp.map(({ op }) => op);
+    assert.deepEqual(lastAttempts(ops), ["acquireLock", "releaseLock", "removeLock"]);
   }),
 );
 
@@ -272,7 +283,7 @@ test(
   "releaseOfAHeldLock_passesABatch",
   inMemory(async ({ alice }) => {
     const { signal } = await alice.lock.acquireLock(ONE);
-    busyWithReads(alice);
+    fillLanes(alice);
     watch([alice.lock.releaseLock(DOC)]);
     assert.ok(signal.aborted);
   }),
@@ -292,6 +303,80 @@ test(
   }),
 );
 
+test(
+  "callsOfABatch_failAtTheirTimeLimit_butItsReleasesAreStillSent",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn({ requestTimeoutMs: 2000 });
+    const settings = watch(times(3 * BATCH, (i) => rtm.lock.setLock(row(i))));
+    watch([rtm.lock.releaseLock(DOC)]);
+    await world.time.advance(4100);
+    assert.deepEqual(settings(), [-14002, -14009]);
+    assert.ok(world.last.received.some(({ op }) => op === "releaseLock"));
+  }),
+);
+
+test(
+  "stuckBatch_delaysOnlyCallsOfItsKind",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    watch(times(BATCH, (i) => rtm.lock.setLock(row(i))));
+    world.last.received.length = 0;
+    watch([write(rtm, { channel: DOC.channel }), rtm.lock.acquireLock(ONE)]);
+    assert.deepEqual(
+      world.last.received.map(({ op }) => op),
+      ["setChannelMetadata", "acquireLock"],
+    );
+  }),
+);
+
+test(
+  "getLock_followsAReleaseThatWaitsForWrites",
+  inMemory(async ({ alice }) => {
+    const grant = await alice.lock.acquireLock(ONE);
+    watch([...times(BATCH, () => write(alice, DOC)), alice.lock.releaseLock(grant)]);
+    const { locks } = await alice.lock.getLock({ channel: DOC.channel });
+    assert.ok(!locks[0]?.owner);
+  }),
+);
+
+test(
+  "handOver_followsTheWritesBeforeIt",
+  inMemory(async ({ advance, alice, bob }) => {
+    const grant = await alice.lock.acquireLock(ONE);
+    const next = watch([bob.lock.acquireLock({ ...DOC, retry: true })]);
+    await advance(10);
+    const outcomes = watch([...times(BATCH, () => write(alice, DOC)), grant.handOver("bob")]);
+    while (outcomes().includes("pending")) await advance(100);
+    assert.deepEqual([outcomes(), next()], [["ok"], ["ok"]]);
+  }),
+);
+
+test(
+  "droppedWaiter_doesNotQueueAgainWithACallThatHadNotBegun",
+  inMemory(async (world) => {
+    const { advance, alice, bob } = world;
+    await bob.lock.acquireLock(ONE);
+    const first = watch([alice.lock.withLock(DOC, nothing)]);
+    await advance(10);
+    const later = watch(times(2 * BATCH, () => alice.lock.withLock(DOC, nothing)));
+    await bob.lock.dropWaiter({ ...DOC, userId: "alice" });
+    await advance(1000);
+    assert.deepEqual([first(), later()], [["DROPPED"], ["DROPPED"]]);
+  }),
+);
+
+test(
+  "callsAfterAnOwnRemoval_useTheNewChannel",
+  inMemory(async ({ advance, alice }) => {
+    alice.lock.keepLock(row("kept"), nothing);
+    await advance(10);
+    const removal = watch([...times(BATCH, () => write(alice, { channel: "rows" })), alice.removeChannel("rows")]);
+    const later = watch(batchOf(alice));
+    await advance(3000);
+    assert.deepEqual([removal(), later()], [["ok"], ["ok"]]);
+  }),
+);
+
 const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
 
 /** Each makes its calls with `loop`. */
@@ -303,6 +388,12 @@ const LOOPS = {
   async writesInsideWithLock(rtm, loop, connection) {
     watch([rtm.lock.withLock(ONE, () => loop(() => write(rtm, { channel: DOC.channel })))]);
     await connection.grant(connection.expect("acquireLock"), 7);
+  },
+  askForLock: (rtm, loop) => loop(() => rtm.lock.askForLock({ ...DOC, message: "please" })),
+  removeChannel: (rtm, loop) => loop((i) => rtm.removeChannel(`room${i}`)),
+  writesAndARemoval(rtm, loop) {
+    loop(() => write(rtm, { channel: DOC.channel }));
+    watch([rtm.removeChannel(DOC.channel)]);
   },
   webLocksAndAQuery(rtm, loop) {
     const locks = rtm.locks(DOC.channel);

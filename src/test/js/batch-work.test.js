@@ -20,6 +20,7 @@ const GROWTH_MAX = 1.25;
 const ONE = { ...DOC, create: true };
 const SHARED = { ...ONE, mode: "shared" };
 const row = (i) => ({ channel: `rows${i % 10}`, lockName: `${i}`, create: true });
+const transfer = (i) => ({ channel: "accounts", lockNames: [`${i % 5}`, `${5 + (i % 3)}`], create: true });
 const nothing = () => {};
 
 /** The client's work since the previous call. The counters are read at once, before any promise can settle. */
@@ -48,6 +49,7 @@ async function workPerCall(context, count, call, prepare = nothing) {
 }
 
 const keep = (lock) => (world) => world.alice.lock.keepLock(lock, nothing);
+const heldByBob = (world) => world.bob.lock.acquireLock(ONE);
 
 const BATCHES = {
   withLock_forRows: [(rtm, i) => rtm.lock.withLock(row(i), nothing)],
@@ -61,6 +63,15 @@ const BATCHES = {
   webLocks_forOneLock: [(rtm) => rtm.locks(DOC.channel).request(DOC.lockName, nothing)],
   setLock_forOneLock: [(rtm) => rtm.lock.setLock({ ...DOC, ifExists: "keep" })],
   acquireLock_forOneLock: [(rtm) => rtm.lock.acquireLock(ONE)],
+  withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
+  withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
+  waits_thatTimeOut: [(rtm) => rtm.lock.acquireLock({ ...ONE, retry: true, timeoutMs: 300 }).catch(nothing), heldByBob],
+  acquireAndRelease_ofOneLock: [(rtm) => Promise.allSettled([rtm.lock.acquireLock(ONE), rtm.lock.releaseLock(DOC)])],
+  revokeLock_forOneLock: [(rtm) => rtm.lock.revokeLock({ ...DOC, owner: "nobody" }).catch(nothing), heldByBob],
+  cancelAcquire_forOneLock: [(rtm) => rtm.lock.cancelAcquire(DOC), heldByBob],
+  askForLock_forOneLock: [(rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing), heldByBob],
+  removeChannel_forRooms: [(rtm, i) => rtm.removeChannel(`room${i}`)],
+  removeChannel_forOneRoom: [(rtm) => rtm.removeChannel("room")],
 };
 
 for (const [name, batch] of Object.entries(BATCHES)) {

@@ -90,10 +90,10 @@ export function createLockApi(session) {
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
   function acquire(options, how) {
-    const { signal, retry, timeoutMs } = options;
+    const { signal } = options;
     if (signal?.aborted) return Promise.reject(reasonOf(signal));
     if (how.policy.steals) return beginClaim(options, how);
-    const needs = { op: "acquireLock", fields: options, isPatient: retry && !timeoutMs, signal };
+    const needs = { op: "acquireLock", fields: options, isManaged: how.policy.isManaged, signal };
     return backlog.run(needs, (calledAt) => beginClaim(options, how, calledAt));
   }
 
@@ -190,9 +190,6 @@ export function createLockApi(session) {
       const ending = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
       if (ending && ending.cause !== "RELEASED") throw new LockLostError(ending, { result });
     } finally {
-      // Otherwise the release would begin a whole batch of writes without a pause.
-      const changesBegin = backlog.afterChanges(options);
-      if (changesBegin) await changesBegin;
       endTurn();
       claims.withdraw(claim);
       releaseRefusal = await claims.released(refs);
@@ -233,13 +230,14 @@ export function createLockApi(session) {
     throw grant.signal.reason;
   };
 
-  /** @param {Ref} given */
-  const releaseLock = (given) => {
-    const locks = readReleases(given);
-    const release = () => claims.release(locks);
-    if (locks.length === 1) return backlog.run({ op: "releaseLock", fields: locks[0] }, release);
-    locks.forEach(backlog.flush);
-    return release();
+  /**
+   * Several locks are released one by one, because the service refuses a whole list if one of its
+   * grants has ended.
+   * @param {Ref} given
+   */
+  const releaseLock = async (given) => {
+    const [reply] = await Promise.all(readReleases(given).map(claims.release));
+    return reply;
   };
 
   /** @param {Ref} given */
@@ -248,11 +246,9 @@ export function createLockApi(session) {
     return backlog.run({ op: "commitLock", fields }, () => claims.commit(fields));
   };
 
-  /** @param {Ref} channel */
-  const removeChannel = (channel) => {
-    backlog.flushChannel(channel);
-    return claims.removeChannel(channel);
-  };
+  /** @param {Ref} fields */
+  const removeChannel = (fields) =>
+    backlog.run({ op: "removeChannel", fields }, () => claims.removeChannel(fields));
 
   /** @param {Ref} given */
   const cancelAcquire = async (given) => {
@@ -267,16 +263,20 @@ export function createLockApi(session) {
     return wasQueued ? { ...reply, cancelled: true } : reply;
   };
 
+  /** @param {Ref & { message: string }} given */
+  const askForLock = async (given) => {
+    const fields = readRequest("askForLock", given);
+    return backlog.run({ op: "askForLock", fields }, () => ask(fields));
+  };
+
   /**
    * Sends a waiter's message to the lock's owner. If the acquire is still queued behind another
    * call of this client, the message is stored, and sent together with the acquire.
-   * @param {Ref & { message: string }} given
+   * @param {Ref & { message: string }} fields
    */
-  const askForLock = async (given) => {
-    const ask = readRequest("askForLock", given);
-    backlog.flush(ask);
-    const isOnlyHere = claims.leaveMessage(ask) && !requests.has(ask, "acquireLock");
-    return isOnlyHere ? {} : session.start("askForLock", ask).promise;
+  const ask = async (fields) => {
+    const isOnlyHere = claims.leaveMessage(fields) && !requests.has(fields, "acquireLock");
+    return isOnlyHere ? {} : session.start("askForLock", fields).promise;
   };
 
   /**

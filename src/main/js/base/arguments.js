@@ -170,13 +170,12 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   if (Number(fields.timeoutMs) > TIMER_MS_MAX) delete fields.timeoutMs;
   if (fields.retry && (Number.isNaN(rest.timeoutMs) || rest.timeoutMs === -Infinity)) fields.timeoutMs = rest.timeoutMs;
   const names = namesIn(fields);
-  return {
-    ...checked("acquireLock", { ...fields, ...naming(names) }),
-    ...(fields.lockNames && { lockNames: names }),
-    signal,
-    onWaiting: onWaiting ? guardedListener(onWaiting) : undefined,
-    onWanted: onWanted ? guardedListener(onWanted) : undefined,
-  };
+  const options = checked("acquireLock", Object.assign({}, fields, naming(names)));
+  if (fields.lockNames) options.lockNames = names;
+  options.signal = signal;
+  options.onWaiting = onWaiting ? guardedListener(onWaiting) : undefined;
+  options.onWanted = onWanted ? guardedListener(onWanted) : undefined;
+  return options;
 });
 
 /**

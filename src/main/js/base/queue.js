@@ -39,6 +39,11 @@ export class Queue {
   }
 
   /** @param {T} item */
+  has(item) {
+    return this.#links.has(item);
+  }
+
+  /** @param {T} item */
   add(item) {
     if (this.#links.has(item)) return this;
     const isFirst = this.#first && this.#compare(item, this.#first.item) < 0;
@@ -126,3 +131,20 @@ export class Queue {
  * @template {{ serial: number }} T @param {T} a @param {T} b
  */
 export const bySerial = (a, b) => a.serial - b.serial;
+
+/**
+ * Adds a request or call to the queue with this key, which exists only while it has items.
+ * @template {{ serial: number }} T @param {Map<string, Queue<T>>} queues @param {string} key @param {T} item
+ */
+export function enqueue(queues, key, item) {
+  const queue = queues.get(key) ?? new Queue(bySerial);
+  if (!queue.size) queues.set(key, queue);
+  queue.add(item);
+}
+
+/** The reverse of `enqueue`. @template T @param {Map<string, Queue<T>>} queues @param {string} key @param {T} item */
+export function dequeue(queues, key, item) {
+  const queue = queues.get(key);
+  queue?.delete(item);
+  if (!queue?.size) queues.delete(key);
+}

@@ -106,7 +106,8 @@ export function createAcquireReplies(
       ticket: () => proofs.getTicket(lockRefOf(lock)),
       /** @param {unknown} to */
       async handOver(to) {
-        await releases.release(readReleases({ ...lockRefOf(lock), to: to ?? "" }));
+        const [fields] = readReleases({ ...lockRefOf(lock), to: to ?? "" });
+        await releases.release(fields);
       },
     };
     const { sentAt = 0, onWanted, firstTicket } = request;

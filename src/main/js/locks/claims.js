@@ -26,6 +26,7 @@ import { createStepLoop } from "./step-loop.js";
 /**
  * The parts of the session that claims use.
  * @typedef {object} ClaimParts
+ * @property {import("../session/backlog.js").Backlog} backlog
  * @property {import("../transport/requests.js").Requests} requests
  * @property {import("../transport/requests.js").Start} start
  * @property {import("./grants.js").Grants} grants
@@ -57,10 +58,8 @@ export function createClaims(parts) {
 
   /** @param {Step} step @returns {void} */
   function perform(step) {
-    if (step.type === "RELEASE") {
-      releases.releaseOne(step.fields).catch(ignore);
-      return;
-    }
+    if (step.type === "RELEASE") return void releases.releaseUnwanted(step.fields).catch(ignore);
+    if (step.type === "DISMISS") return parts.backlog.dismiss(step.ref, step.error);
 
     const { claim } = step;
     const listener = listenerOf(claim);

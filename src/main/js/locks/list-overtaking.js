@@ -15,11 +15,14 @@
  * | asking         | the service reports a deadlock, and claims follow it | queued last           |
  *
  * A list reopens because a claim that has overtaken it may need another of its locks to finish.
- * `TurnOrder.java` has the same rule.
+ * Of the queued lists with the same locks, only the first can close, so that a search need not
+ * visit the others. `TurnOrder.java` has the same rule.
  * @format
  */
-import { isActive, isAsking, isQueued, takesTurns } from "./claim.js";
-import { move } from "./lock-table.js";
+import { keyOf } from "../base/lock-ref.js";
+import { Queue } from "../base/queue.js";
+import { byTurn, isActive, isAsking, isQueued, takesTurns, waits } from "./claim.js";
+import { move, reindex } from "./lock-table.js";
 /** @import { AskingClaim, Claim } from "./claim.js" */
 /** @import { Step } from "./lock-machine.js" */
 /** @import { Lock } from "./lock-table.js" */
@@ -30,13 +33,40 @@ import { move } from "./lock-table.js";
  * @property {Claim[]} [awaited] the claims that were in its way when it last reopened
  * @property {boolean} [opensLater] the timer for that is running
  * @property {boolean} [wasVictim] it has cancelled its wait to resolve a deadlock
+ * @property {Queue<Claim>} [twins] while it is queued: the queued lists with the same locks
  */
 
 /** @param {Claim} claim */
 export const isList = (claim) => claim.locks.length > 1;
 
 /** @param {Claim} claim */
-export const isQueuedList = (claim) => isList(claim) && isQueued(claim);
+const isQueuedList = (claim) => isList(claim) && isQueued(claim);
+
+/** Whether this is a queued list behind another one with the same locks. @param {Claim} claim */
+export const isLaterTwin = (claim) => (claim.overtaking.twins?.find() ?? claim) !== claim;
+
+/** @param {Claim} claim */
+export const isLeadingList = (claim) => isQueuedList(claim) && !isLaterTwin(claim);
+
+/** @returns {(claim: Claim) => void} must be called when a claim joins or leaves its queues, or changes its phase */
+export function createTwinFinder() {
+  /** @type {Map<string, Queue<Claim>>} */
+  const byLocks = new Map();
+
+  return (claim) => {
+    const isTwin = isQueuedList(claim) && takesTurns(claim) && waits(claim);
+    if (isTwin === !!claim.overtaking.twins) return;
+    const key = claim.request.refs.map(keyOf).sort().join("\n");
+    const twins = byLocks.get(key) ?? new Queue(byTurn);
+    const formerFirst = twins.find();
+    if (isTwin) twins.add(claim);
+    else twins.delete(claim);
+    claim.overtaking.twins = isTwin ? twins : undefined;
+    if (twins.size) byLocks.set(key, twins);
+    else byLocks.delete(key);
+    for (const first of [formerFirst, twins.find()]) if (first) reindex(first);
+  };
+}
 
 /**
  * Whether a claim that passes the test has one of the list's locks, or is asking for it.
@@ -47,7 +77,7 @@ const isInTheWayOf = (list, test) => list.locks.some(({ claims }) => claims.find
 
 /** Whether this is a queued list that later claims may overtake right now. @param {Claim} claim */
 export function isOpenList(claim) {
-  if (!isQueuedList(claim)) return false;
+  if (!isLeadingList(claim)) return isLaterTwin(claim);
   const { awaited = [] } = claim.overtaking;
   return isInTheWayOf(claim, (other) => other.arrival < claim.arrival || awaited.includes(other));
 }
@@ -56,7 +86,7 @@ export function isOpenList(claim) {
 export function firstClosedList({ claims }) {
   // All lists that came after an active claim are open, so the search can stop at the first.
   const activeArrival = claims.find(isActive)?.arrival ?? Infinity;
-  const list = claims.find(isQueuedList, (each) => each.rank > activeArrival || !isOpenList(each));
+  const list = claims.find(isLeadingList, (each) => each.rank > activeArrival || !isOpenList(each));
   return list && !isOpenList(list) ? list : undefined;
 }
 
@@ -108,7 +138,7 @@ export function cancelDeadlockVictim({ claims }) {
  * @param {Claim} claim
  */
 export function moveAheadOfLists(claim) {
-  const ranks = claim.locks.map(({ claims }) => claims.find(isQueuedList)?.rank ?? Infinity);
+  const ranks = claim.locks.map(({ claims }) => claims.find(isLeadingList)?.rank ?? Infinity);
   const firstListRank = Math.min(...ranks);
   if (firstListRank < claim.rank) move(claim, firstListRank - 0.5);
 }

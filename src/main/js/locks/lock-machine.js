@@ -45,6 +45,7 @@ import {
   forbidsRetry,
   inUse,
 } from "../base/errors.js";
+import { channelRefOf } from "../base/lock-ref.js";
 import { beginChange, endChange, nextToChange } from "./claim-changes.js";
 import {
   countsAsHolder,
@@ -61,8 +62,9 @@ import {
 } from "./claim.js";
 import {
   cancelDeadlockVictim,
+  createTwinFinder,
+  isLeadingList,
   isList,
-  isQueuedList,
   moveAheadOfLists,
   reopen,
   scheduleReopening,
@@ -94,8 +96,10 @@ import { isTakeOverRefused } from "./refusals.js";
 /** @import { Lock } from "./lock-table.js" */
 
 /**
- * A step sends a request, starts a timer, or tells a claim's caller what has happened.
+ * A step sends a request, starts a timer, or tells a claim's caller what has happened. `DISMISS`
+ * ends the calls that have no claim yet, because they wait in the backlog.
  * @typedef {{ type: "RELEASE", fields: LockRef & { fencingToken?: number, keep?: boolean } }
+ *   | { type: "DISMISS", ref: ChannelRef | LockRef, error: RtmError }
  *   | { type: "ACQUIRE" | "CANCEL" | "ABANDON", claim: Claim }
  *   | { type: "CHANGE_WAIT", claim: Claim, change: { takeOver: TakeOver | undefined } }
  *   | { type: "CHANGE_TERMS", claim: Claim, change: { options: ClaimOptions }, renew: boolean }
@@ -129,6 +133,7 @@ const usesGrant = (claim) => isActive(claim) || claim.isBorrowing;
 export function createLockMachine(claimsBeforeRemoval) {
   const table = createLockTable();
   const { claimsOf } = table.queries;
+  const updateTwins = createTwinFinder();
   /** The steps that transitions have queued. They go before all others. @type {Step[]} */
   const dueSteps = [];
   /** How many of them have been taken. `shift` would move all the others each time. */
@@ -140,13 +145,14 @@ export function createLockMachine(claimsBeforeRemoval) {
   /** @param {Claim} claim @param {Exclude<ClaimState, Done>} state */
   function enter(claim, state) {
     claim.state = state;
+    updateTwins(claim);
     for (const lock of claim.locks) {
       table.markChanged([lock]);
       lock.claims.update(claim);
       // This claim may have opened a list to overtaking, so that a claim for another lock of that
       // list can start.
       if (isAsking(claim)) {
-        for (const list of lock.claims.list(isQueuedList)) table.markChanged(list.locks);
+        for (const list of lock.claims.list(isLeadingList)) table.markChanged(list.locks);
       }
     }
   }
@@ -195,6 +201,7 @@ export function createLockMachine(claimsBeforeRemoval) {
     lock.claims.delete(claim);
     claim.locks = claim.locks.filter((other) => other !== lock);
     if (!claim.locks.length) claim.state = { phase: "DONE", staysReserved: true };
+    updateTwins(claim);
     table.markChanged([lock]);
   }
 
@@ -273,7 +280,11 @@ export function createLockMachine(claimsBeforeRemoval) {
   function spreadRemoval(claim, cause) {
     if (cause !== "CHANNEL_REMOVED" || claim.isRemoved) return;
     const [ref] = claim.request.refs;
-    onChannelRemoved(claimsBeforeRemoval?.(ref) ?? table.queries.claimsIn(ref));
+    const beforeOwnRemoval = claimsBeforeRemoval?.(ref);
+    if (!beforeOwnRemoval) {
+      dueSteps.push({ type: "DISMISS", ref: channelRefOf(ref), error: channelRemoved() });
+    }
+    onChannelRemoved(beforeOwnRemoval ?? table.queries.claimsIn(ref));
   }
 
   /**
@@ -285,6 +296,7 @@ export function createLockMachine(claimsBeforeRemoval) {
   function spreadDismissal(lock, error) {
     const cause = causeOf(error);
     if (cause !== "DROPPED" && cause !== "REVOKED") return;
+    dueSteps.push({ type: "DISMISS", ref: lock.ref, error });
     for (const claim of lock.claims.list().filter((each) => isQueued(each) || isPaused(each))) {
       const keepsGrant = cause === "DROPPED" && claim.isBorrowing;
       if (!keepsGrant) stop(claim, error);
@@ -392,6 +404,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       claim.locks = claim.request.refs.map(table.open);
       claim.arrival = ++arrivals;
       claim.rank = claim.policy.steals ? -claim.arrival : claim.arrival;
+      updateTwins(claim);
       for (const lock of claim.locks) {
         lock.claims.add(claim);
         if (mayBorrow(claim)) admitBorrowers(lock);

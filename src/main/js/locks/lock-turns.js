@@ -24,7 +24,6 @@
  * it safe for these acquires to race with a release.
  * @format
  */
-import { isAny } from "../base/queue.js";
 import {
   byTurn,
   isActive,
@@ -36,7 +35,7 @@ import {
   takesTurns,
   waits,
 } from "./claim.js";
-import { firstClosedList, isList, isOpenList } from "./list-overtaking.js";
+import { firstClosedList, isLaterTwin, isList, isOpenList } from "./list-overtaking.js";
 import { isHeld, isQuiet, reindex } from "./lock-table.js";
 /** @import { AskingClaim, Claim, QueuedClaim } from "./claim.js" */
 /** @import { Lock } from "./lock-table.js" */
@@ -51,6 +50,8 @@ export const mayBorrow = (claim) => claim.policy.borrowsGrant && !claim.request.
 
 /** @typedef {import("../base/queue.js").Kind<Claim>} Kind */
 
+/** @type {Kind} */
+const mayBlock = (claim) => !isLaterTwin(claim);
 /** @type {Kind} */
 const isWillingToShare = (claim) => isShared(claim) && !claim.isYielding;
 /** @type {Kind} */
@@ -114,7 +115,7 @@ function rivalsOf(claim) {
   }
   return shares
     ? { earlier: [wantsLockAlone, isBorrowing], later: [isActiveAlone, isBorrowing] }
-    : { earlier: [isAny], later: [isActive, isBorrowing] };
+    : { earlier: [mayBlock], later: [isActive, isBorrowing] };
 }
 
 /**

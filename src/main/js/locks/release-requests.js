@@ -17,7 +17,8 @@ import { createCrossings } from "./crossings.js";
  * @param {import("./lock-machine.js").LockMachine} machine
  * @param {import("./step-loop.js").StepLoop} loop
  */
-export function createReleaseRequests({ requests, start, grants, inherited }, machine, loop) {
+export function createReleaseRequests(parts, machine, loop) {
+  const { backlog, requests, start, grants, inherited } = parts;
   const crossings = createCrossings(requests);
 
   /**
@@ -122,16 +123,18 @@ export function createReleaseRequests({ requests, start, grants, inherited }, ma
     crosses: crossings.crosses,
     isHandingOver: crossings.isHandingOver,
 
+    /** Performs a release that the app has requested. @param {Ref & ReleaseOptions} fields */
+    release: (fields) =>
+      backlog.run({ op: "releaseLock", fields }, () => loop.input(releaseOne)(fields)),
+
     /**
-     * Performs a release that the app has requested. Several locks are released one by one, because
-     * the service refuses a whole list if one of its grants has ended.
-     * @param {(Ref & ReleaseOptions)[]} locks
-     * @returns {Promise<Reply>}
+     * Releases a grant that no claim wants, after the app's earlier changes to its lock and storage.
+     * @param {LockRef & Ref} fields
      */
-    async release(locks) {
-      const replies = Promise.all(locks.map(releaseOne));
-      loop.run();
-      return (await replies)[0];
+    releaseUnwanted(fields) {
+      const needs = { op: "releaseLock", fields, isManaged: true };
+      if (!backlog.holdsBack(needs)) return releaseOne(fields);
+      return loop.inFlight(fields, () => backlog.run(needs, () => releaseOne(fields)));
     },
 
     /**

@@ -1,173 +1,190 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a large batch of calls from blocking the client. Beginning a call takes far longer than checking its arguments, so a loop that
- * began 100,000 of them would leave heartbeats unanswered until the client's locks are lost. Such calls wait here instead.
+ * Keeps a large batch of calls from blocking the client. Beginning a call takes far longer than checking its arguments, and gets slower
+ * with every unanswered request for its lock. So only a limited number of calls are under way, and the others wait here.
+ *
+ * Each kind of call has a *lane* of its own, so that a batch delays only calls of its kind. Calls for a lock that the session has or wants
+ * have two lanes, so that those which need not follow any other call never wait for an answer to one.
  *
  * | a call | what happens | it is then |
  * | --- | --- | --- |
  * | new | the client has logged out | begun, so that it fails |
- * | new | the app makes many calls without a pause | DUE |
- * | new | earlier calls are due, and it is not the next call for a lock that the session owns | DUE |
- * | new | otherwise | in turn |
- * | DUE | the calls before it have left, a slice at a time | in turn |
- * | in turn | it has no time limit, its lock is new to the client, and many acquires are unsent | PARKED |
- * | in turn | otherwise | begun |
- * | PARKED | it is the oldest, and few acquires are unsent | begun |
- * | DUE, PARKED | a later call for one of its locks begins, or a flush | begun |
- * | DUE, PARKED | its signal aborts, or the client stops connecting (unless it frees a lock) | rejected |
+ * | new | its lane is empty and has room, and no call that it must follow is waiting | begun |
+ * | new | otherwise | waiting |
+ * | waiting | it is the first of its lane, which has room | begun, after the calls that it must follow |
+ * | waiting | a call that must follow it is about to begin | begun, and counted in that call's lane |
+ * | waiting | its time limit is over, and no lane has room | rejected, unless it frees a lock |
+ * | waiting | its signal aborts, or it is dismissed | rejected |
+ * | waiting | the client stops connecting | rejected, unless it frees a lock and the session goes on |
  *
- * The calls for one lock begin in the order in which they were made, and so do those for one channel's storage. Whatever begins a call
- * without passing through here must call `flush` first.
+ * waiting-calls.js decides which calls must follow each other. Whatever begins a call without passing through here must call `flush` first.
  * @format
  */
-import { now, startTimer } from "../base/clock.js";
-import { channelKeyIn, channelKeyOf, keyOf, keysOf, overlap } from "../base/lock-ref.js";
-import { deferred, ignore, onAbort, reasonOf } from "../base/promises.js";
+import { activation, now, startTimer } from "../base/clock.js";
+import { UNAVAILABLE, refusal } from "../base/errors.js";
+import { onAbort, reasonOf } from "../base/promises.js";
 import { Queue, bySerial } from "../base/queue.js";
-import { isStorageCall } from "../transport/lock-order.js";
+import { isRemoval, isStorageCall } from "../transport/lock-order.js";
+import { createWaitingCalls, isAcquire } from "./waiting-calls.js";
 /** @import { Fields, Timer } from "../base/internal.js" */
+/** @import { Call, Needs } from "./waiting-calls.js" */
 
-/** How many calls of one synchronous loop begin at once. */
-const BURST_MAX = 1000;
+/** How many calls of one lane can be under way. */
+const UNDER_WAY_MAX = 1000;
+/** How many requests for one lock can be without a reply. It is enough to fill a send window. */
+const LOCK_REQUESTS_MAX = 300;
 /** How many waiting calls are handled without a pause. */
 const SLICE = 250;
 /** Each frame from the service begins this many calls too, because browsers delay the timers of hidden pages. */
 const CALLS_PER_FRAME = 4;
-/** How often parked calls look for room. Polling is necessary, because an abort makes room without a frame. */
+/** How often waiting calls look for room. Polling is necessary, because an abort makes room without a frame. */
 const POLL_MS = 100;
-const FREEING = ["releaseLock", "commitLock", "cancelAcquire"];
 
 /**
- * @typedef {object} Needs
- * @property {string} op
- * @property {Fields} fields
- * @property {boolean} [isPatient] it is an acquire without a time limit
- * @property {AbortSignal} [signal]
+ * @typedef {object} Lane
+ * @property {Queue<Call>} calls the waiting ones
+ * @property {Call[]} path leads from the first of them to the call that has to begin next
+ * @property {number} underWay
  *
- * @typedef {object} Call
- * @property {number} serial
- * @property {Needs} needs
- * @property {string[]} keys
- * @property {Call[] | undefined} earlier the previous waiting call for each of its keys; nothing once it has left the backlog
- * @property {() => void} begin
+ * @typedef {object} Waiter what the backlog keeps of a waiting call
+ * @property {Lane} lane
+ * @property {() => Promise<unknown>} start
+ * @property {(outcome: Promise<unknown>) => void} resolve
  * @property {(error: unknown) => void} reject
- * @property {() => void} stopListening
- * @property {import("../base/promises.js").Deferred<void>} [left] resolves when it leaves the backlog
+ * @property {Timer} deadline
+ * @property {(() => void) | undefined} stopListening
  */
 
-/** @param {Fields} fields */
-const storageKeyOf = ({ channel, channelType }) => keyOf({ channel, channelType });
+/** @returns {Lane} */
+const newLane = () => ({ calls: new Queue(bySerial), path: [], underWay: 0 });
 
-/** A second key of a lock, for its calls other than acquires. @param {string} key */
-const changeKeyOf = (key) => `change\n${key}`;
+/** @param {Needs} needs */
+const freesLock = ({ op }) => op === "releaseLock" || op === "commitLock" || op === "cancelAcquire";
 
-/** The keys of a call's locks, and that of its channel if it uses the storage or lists the locks. @param {Needs} needs */
-function keysOfCall(needs) {
-  const { op, fields } = needs;
-  if (op === "acquireLock") return keysOf(fields);
-  const ofLocks = fields.lockName || fields.lockNames ? keysOf(fields) : [];
-  const keys = [...ofLocks, ...ofLocks.map(changeKeyOf)];
-  if (isStorageCall(needs) || "storage" in fields) return [...keys, storageKeyOf(fields)];
-  return keys.length ? keys : [keyOf({ ...fields, lockName: "" })];
-}
-
-/** Whether a call ends a grant, and so must not overtake the storage calls of its channel. @param {{ op: string }} call */
-export const endsGrant = ({ op }) => op === "releaseLock" || op === "commitLock";
+/** Whether it is an acquire that may be queued, and so may have no answer for hours. @param {Needs} needs */
+const mayQueue = (needs) => isAcquire(needs) && !!needs.fields.retry;
 
 /**
  * @param {object} client
+ * @param {number} client.timeoutMs the time limit of a call that does not queue for a lock
  * @param {() => boolean} client.isCongested whether many acquires are waiting to be sent
+ * @param {(fields: Fields) => number} client.requestCountOf how many requests for the locks have no reply
  * @param {(fields: Fields) => boolean} client.owns whether the session has the lock
  * @param {(fields: Fields) => boolean} client.isInUse whether the session has or wants one of the locks
  * @param {() => boolean} client.isEnded whether it refuses calls until the next login
  */
-export function createBacklog({ isCongested, owns, isInUse, isEnded }) {
-  /** @type {Queue<Call>} */
-  const due = new Queue(bySerial);
-  /** @type {Queue<Call>} */
-  const parked = new Queue(bySerial);
-  /** The latest waiting call for each key. @type {Map<string, Call>} */
-  const latest = new Map();
-  let lastSerial = 0;
-  /** The call that is beginning right now. @type {Call | undefined} */
-  let current;
-  /** Counts the calls that the app has made without a pause. @type {{ ofOwnLocks: number, others: number } | undefined} */
-  let burst;
+export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, isInUse, isEnded }) {
+  /** In the order of their priority. */
+  const lanes = Array.from({ length: 7 }, newLane);
+  const [usedLocks, usedLocksInTurn, timedWaits, tries, storage, others, patientWaits] = lanes;
+  const calls = createWaitingCalls();
+  /** @type {Map<Call, Waiter>} */
+  const waiters = new Map();
+  /** The calls whose time limit is over, in the order in which that happened. @type {Queue<Call>} */
+  const overdue = new Queue(() => 0);
   /** @type {Timer} */
   let timer;
   let timerMs = Infinity;
 
-  /** @param {string[]} keys */
-  const latestOf = (keys) => /** @type {Call[]} */ (keys.map((key) => latest.get(key)).filter(Boolean));
+  /** @param {Call} call */
+  const isCrowded = (call) => (call.lockKeys.length > 0 || isRemoval(call)) && requestCountOf(call.fields) >= LOCK_REQUESTS_MAX;
 
-  /** The latest calls that a release must not overtake: storage calls, and changes of its lock (lock-order.js). @param {Fields} ref */
-  const latestChangesOf = (ref) => (latest.size ? latestOf([...keysOf(ref).map(changeKeyOf), storageKeyOf(ref)]) : []);
-
-  /** @param {Needs} needs */
-  const mustPark = ({ isPatient, fields }) => isPatient && (parked.size > 0 || isCongested()) && !isInUse(fields);
-
-  const mayUnpark = () => parked.size > 0 && !isCongested();
-
-  /** @param {Needs} needs @param {Call[]} earlier the calls that it must not overtake */
-  function mustPause({ op, fields }, earlier) {
-    if (!burst) queueMicrotask(() => (burst = undefined));
-    burst ??= { ofOwnLocks: 0, others: 0 };
-    const isOwnLock = FREEING.includes(op) ? isInUse(fields) : owns(fields);
-    if (isOwnLock && !earlier.length) return ++burst.ofOwnLocks > BURST_MAX;
-    return ++burst.others > BURST_MAX || due.size > 0;
+  /** @param {Call} call */
+  function laneOf(call) {
+    const mayConcernWait = isAcquire(call) || freesLock(call) || call.op === "askForLock";
+    const continuesUse = mayConcernWait ? isInUse(call.fields) : owns(call.fields);
+    if (continuesUse) return calls.firstBefore(call) || isCrowded(call) ? usedLocksInTurn : usedLocks;
+    if (mayQueue(call)) return call.fields.timeoutMs ? timedWaits : patientWaits;
+    if (isAcquire(call)) return tries;
+    return isStorageCall(call) ? storage : others;
   }
 
   /** @param {Call} call */
+  function timeLimitMsOf(call) {
+    if (freesLock(call) || activation()) return Infinity;
+    return mayQueue(call) ? (call.fields.timeoutMs ?? Infinity) : timeoutMs;
+  }
+
+  /** @param {Lane} lane @param {Call} call */
+  function hasRoom(lane, call) {
+    if (lane.underWay >= UNDER_WAY_MAX || isCrowded(call)) return false;
+    const addsToWaits = (lane === timedWaits || lane === patientWaits) && mayQueue(call) && !isInUse(call.fields);
+    return !(addsToWaits && isCongested());
+  }
+
+  /**
+   * Counts a call until it has an outcome. A call that must not keep others waiting for so long counts only until the app's loop ends.
+   * @param {Lane} lane @param {Call} call @param {Promise<unknown>} outcome
+   */
+  function count(lane, call, outcome) {
+    const makeRoom = () => {
+      lane.underWay--;
+      const wasFull = lane.underWay === UNDER_WAY_MAX - 1;
+      if (wasFull) wakeIn(0);
+    };
+    lane.underWay++;
+    (mayQueue(call) || lane === usedLocks ? Promise.resolve() : outcome).then(makeRoom, makeRoom);
+  }
+
+  /** @param {Call} call one that is waiting */
   function remove(call) {
-    due.delete(call);
-    parked.delete(call);
-    call.earlier = undefined;
-    call.stopListening();
-    call.left?.resolve();
-    for (const key of call.keys) if (latest.get(key) === call) latest.delete(key);
+    const waiter = /** @type {Waiter} */ (waiters.get(call));
+    waiters.delete(call);
+    calls.delete(call);
+    overdue.delete(call);
+    waiter.lane.calls.delete(call);
+    clearTimeout(waiter.deadline);
+    waiter.stopListening?.();
+    if (!waiters.size) stop();
+    return waiter;
   }
 
-  /** @param {Call} call @param {AbortSignal} signal */
-  function abort(call, signal) {
-    call.reject(reasonOf(signal));
-    // Later calls find the earlier ones through this one.
-    const isLink = call.earlier?.some(({ earlier }) => earlier);
-    if (!isLink) remove(call);
-    setTimer();
-  }
-
-  /** Begins these calls, and the earlier ones that they must not overtake. @param {Call[]} calls */
-  function begin(calls) {
-    const all = new Set(calls);
-    for (const call of all) call.earlier?.forEach((earlier) => all.add(earlier));
-    for (const call of [...all].sort(bySerial)) {
-      // Beginning a call can run code of the app, which may have flushed the next one.
-      if (!call.earlier) continue;
-      remove(call);
-      const outer = current;
-      current = call;
-      try {
-        if (call.needs.signal?.aborted) throw reasonOf(call.needs.signal);
-        call.begin();
-      } catch (error) {
-        call.reject(error);
-      }
-      current = outer;
+  /** @param {Call} call @param {Lane} lane */
+  function begin(call, lane) {
+    const { start, resolve, reject } = remove(call);
+    try {
+      const outcome = start();
+      count(lane, call, outcome);
+      resolve(outcome);
+    } catch (error) {
+      reject(error);
     }
-    setTimer();
   }
 
-  /** @param {number} count how many calls to handle at most */
-  function work(count) {
-    for (let left = count; left > 0; left--) {
-      const isParked = mayUnpark();
-      const call = (isParked ? parked : due).find();
-      if (!call) break;
-      due.delete(call);
-      if (!isParked && mustPark(call.needs)) parked.add(call);
-      else begin([call]);
+  /** Begins a call, and those that it must follow, without a pause. @param {Call} call */
+  function force(call) {
+    const path = [call];
+    for (let next = calls.nextOn(path); next; next = calls.nextOn(path)) begin(next, others);
+  }
+
+  /** @param {Lane} lane @param {number} countMax @returns {number} how many calls have begun */
+  function advance(lane, countMax) {
+    let begun = 0;
+    for (; begun < countMax && lane.calls.size; begun++) {
+      if (!calls.nextOn(lane.path)) lane.path.push(/** @type {Call} */ (lane.calls.find()));
+      const next = /** @type {Call} */ (calls.nextOn(lane.path));
+      if (!hasRoom(lane, next)) break;
+      begin(next, lane);
     }
-    setTimer();
+    return begun;
+  }
+
+  /** @param {number} countMax how many calls to handle at most */
+  function work(countMax) {
+    let left = countMax;
+    for (const lane of lanes) left -= advance(lane, left);
+    for (const call of overdue.list(undefined, (_, index) => index < left)) {
+      remove(call).reject(refusal(call.op, UNAVAILABLE, "not sent in time, because of the earlier calls of this client"));
+    }
+    wakeIn(left > 0 && !overdue.size ? POLL_MS : 0);
+  }
+
+  /** @param {number} delayMs */
+  function wakeIn(delayMs) {
+    if (!waiters.size || delayMs >= timerMs) return;
+    clearTimeout(timer);
+    timerMs = delayMs;
+    timer = startTimer(onTimer, delayMs);
   }
 
   function onTimer() {
@@ -175,18 +192,16 @@ export function createBacklog({ isCongested, owns, isInUse, isEnded }) {
     work(SLICE);
   }
 
-  function setTimer() {
-    const pollMs = parked.size ? POLL_MS : Infinity;
-    const delayMs = due.size || mayUnpark() ? 0 : pollMs;
-    if (delayMs === timerMs) return;
+  function stop() {
     clearTimeout(timer);
-    timerMs = delayMs;
-    timer = startTimer(onTimer, delayMs);
+    timerMs = Infinity;
+    for (const lane of lanes) lane.path = [];
   }
 
-  /** @param {string[]} keys */
-  function flushKeys(keys) {
-    if (latest.size) begin(latestOf(keys));
+  /** @param {Call} call */
+  function onDeadline(call) {
+    overdue.add(call);
+    wakeIn(0);
   }
 
   return {
@@ -199,77 +214,61 @@ export function createBacklog({ isCongested, owns, isInUse, isEnded }) {
      */
     run(needs, start) {
       if (isEnded()) return start();
-      const { fields, signal } = needs;
-      const keys = keysOfCall(needs);
-      const earlier = latestOf(endsGrant(needs) ? [...keys, storageKeyOf(fields)] : keys);
-      const isDue = mustPause(needs, earlier);
-      if (!isDue && !mustPark(needs)) {
-        if (earlier.length) begin(earlier);
-        return start();
+      const call = calls.create(needs);
+      const lane = laneOf(call);
+      const isFirst = !lane.calls.size;
+      if (isFirst && !calls.firstBefore(call) && hasRoom(lane, call)) {
+        const outcome = start();
+        count(lane, call, outcome);
+        return outcome;
       }
       return new Promise((resolve, reject) => {
+        const { signal } = needs;
         const calledAt = now();
-        /** @type {Call} */
-        const call = {
-          serial: ++lastSerial,
-          needs,
-          keys,
-          earlier,
-          begin: () => resolve(start(calledAt)),
+        waiters.set(call, {
+          lane,
+          start: () => start(calledAt),
+          resolve: /** @type {Waiter["resolve"]} */ (resolve),
           reject,
-          stopListening: signal ? onAbort(signal, () => abort(call, signal)) : ignore,
-        };
-        for (const key of keys) latest.set(key, call);
-        (isDue ? due : parked).add(call);
-        setTimer();
+          deadline: startTimer(onDeadline, timeLimitMsOf(call), call),
+          stopListening: signal && onAbort(signal, () => remove(call).reject(reasonOf(signal))),
+        });
+        calls.add(call);
+        lane.calls.add(call);
+        if (isFirst) advance(lane, SLICE);
+        wakeIn(0);
       });
     },
 
     onFrame() {
-      if (due.size || parked.size) work(CALLS_PER_FRAME);
+      if (waiters.size) work(CALLS_PER_FRAME);
     },
 
-    /** Begins the calls for these locks. @param {Fields} ref */
-    flush: (ref) => flushKeys(keysOf(ref)),
+    /** Whether such a call would have to follow a waiting one. @param {Needs} needs */
+    holdsBack: (needs) => !!waiters.size && !!calls.firstBefore(calls.create(needs)),
 
-    /** Begins the calls that a release must not overtake. @param {Fields} ref */
-    flushChanges(ref) {
-      // If the release itself has waited here, the remaining calls were made after it.
-      const hasWaited = current && endsGrant(current.needs) && overlap(current.needs.fields, ref);
-      if (!hasWaited) begin(latestChangesOf(ref));
+    /** Begins the calls that an acquire of these locks must follow. @param {Fields} fields */
+    flush(fields) {
+      const acquire = calls.create({ op: "acquireLock", fields });
+      for (let call = calls.firstBefore(acquire); call; call = calls.firstBefore(acquire)) force(call);
     },
 
-    /** Waits for those calls instead, if there are any. @param {Fields} ref */
-    afterChanges(ref) {
-      const departures = latestChangesOf(ref).map((call) => (call.left ??= deferred()).promise);
-      return departures.length ? Promise.all(departures) : undefined;
-    },
+    /** Begins all calls but the acquires that no other call needs, because the client is about to go. */
+    flushBeforeLeaving: () => [...waiters.keys()].filter((call) => !isAcquire(call)).forEach(force),
 
     /** The options of the acquires that are waiting for locks of a channel. @param {Fields} channel */
-    acquiresIn(channel) {
-      const channelKey = channelKeyOf(channel);
-      const all = [...parked.list(), ...due.list()].map(({ needs }) => needs);
-      const acquires = all.filter(({ op, signal }) => op === "acquireLock" && !signal?.aborted);
-      return acquires.map(({ fields }) => fields).filter((fields) => channelKeyOf(fields) === channelKey);
-    },
+    acquiresIn: (channel) => calls.acquiresOf(channel).map(({ fields }) => fields),
 
-    /** Begins all calls for a channel. @param {Fields} channel */
-    flushChannel(channel) {
-      const channelKey = channelKeyOf(channel);
-      flushKeys([...latest.keys()].filter((key) => channelKeyIn(key) === channelKey));
+    /** Rejects the calls that would ask again for this lock, or for any lock of a channel. @param {Fields} ref @param {unknown} error */
+    dismiss(ref, error) {
+      for (const call of calls.acquiresOf(ref)) if (call.isManaged) remove(call).reject(error);
     },
-
-    /** Begins the calls that have a time limit, because the client is about to go. */
-    flushImpatient: () => begin(due.list().filter(({ needs }) => !needs.isPatient)),
 
     /** Rejects the calls. Those that free a lock stay, unless the session is over. @param {(op: string) => unknown} errorOf */
     fail(errorOf) {
-      for (const call of [...parked.list(), ...due.list()]) {
-        if (FREEING.includes(call.needs.op) && !isEnded()) continue;
-        remove(call);
-        call.reject(errorOf(call.needs.op));
-      }
-      setTimer();
+      for (const call of waiters.keys()) if (isEnded() || !freesLock(call)) remove(call).reject(errorOf(call.op));
     },
   };
 }
+
+/** @typedef {ReturnType<typeof createBacklog>} Backlog */

@@ -9,7 +9,7 @@
  * those of the client in its page.
  */
 import { activation, startTimer } from "../base/clock.js";
-import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, forbidsRetry, refusal } from "../base/errors.js";
+import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
 import { channelKeyOf, channelRefOf, keyOf, lockOfKey, locksIn } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
@@ -25,7 +25,7 @@ import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
 import { objectionTo } from "../transport/node-abilities.js";
 import { createRequests } from "../transport/requests.js";
-import { createBacklog, endsGrant } from "./backlog.js";
+import { createBacklog } from "./backlog.js";
 import { createEarlyRequests } from "./early-requests.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
@@ -140,15 +140,18 @@ export function createSession(options, emit) {
   });
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
   const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep), onUnclaimed });
-  /** @type {import("../locks/claims.js").Claims} */
-  const claims = createClaims({ requests, start, grants, inherited, ownTokens, proofs });
-  listeners.authorized.add(claims.onAuthorized);
+  /** @type {import("./backlog.js").Backlog} */
   const backlog = createBacklog({
+    timeoutMs: requestTimeoutMs,
     isCongested: requests.isCongested,
+    requestCountOf: requests.countOf,
     owns: (fields) => !!claims.machine.tokenOf(/** @type {Ref} */ (fields)),
-    isInUse: (fields) => locksIn(fields).some((lock) => claims.machine.has(lock) || inherited.has(lock)),
+    isInUse: (fields) => (fields.lockNames ? locksIn(fields).some(isInUse) : isInUse(/** @type {LockRef} */ (fields))),
     isEnded: () => isEnded,
   });
+  /** @type {import("../locks/claims.js").Claims} */
+  const claims = createClaims({ backlog, requests, start, grants, inherited, ownTokens, proofs });
+  listeners.authorized.add(claims.onAuthorized);
   const subscriptions = createSubscriptions({
     start,
     grants,
@@ -170,7 +173,7 @@ export function createSession(options, emit) {
     onHiding: () => tellAll(listeners.hidden),
     onLeaving: () => tellAll(listeners.leaving),
     onHidden() {
-      backlog.flushImpatient();
+      backlog.flushBeforeLeaving();
       requests.flush();
       // Close the connection first, so that no releases are sent: the next page may want these locks.
       if (!connection.isOff()) connection.leave(grants.isHolding());
@@ -186,6 +189,11 @@ export function createSession(options, emit) {
   /** @returns {boolean} whether the client has or wants a lock */
   function hasLocks() {
     return !claims.machine.isEmpty() || !inherited.isEmpty();
+  }
+
+  /** @param {LockRef} lock @returns {boolean} whether the client has or wants it */
+  function isInUse(lock) {
+    return claims.machine.has(lock) || inherited.has(lock);
   }
 
   /** @returns {boolean} */
@@ -422,7 +430,6 @@ export function createSession(options, emit) {
   /** @param {Json} message */
   function onMessage(message) {
     grants.check();
-    flushBeforeDismissal(message);
     if (message.event === "heartbeat") {
       inherited.onHeld(message.held);
       proofs.onHeartbeat(message);
@@ -440,13 +447,6 @@ export function createSession(options, emit) {
     }
     if (message.event !== "lock") subscriptions.tidy();
     backlog.onFrame();
-  }
-
-  /** The removal of a channel and the dismissal of a user also end the calls that wait in this client. @param {Json} message */
-  function flushBeforeDismissal(message) {
-    if (message.type === "LOCK_LOST" && forbidsRetry(message)) backlog.flushChannel(message);
-    const refused = message.errorCode && forbidsRetry(message.detail) && requests.get(message.id);
-    if (refused) backlog.flushChannel(refused.fields);
   }
 
   /** @param {{ event: string, type?: string, cause?: string }} message */
@@ -485,7 +485,6 @@ export function createSession(options, emit) {
   function start(op, fields, more) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
-    if (endsGrant({ op })) backlog.flushChanges(fields);
     // Connect on demand. If the login fails before `request` is created, as in a runtime without WebSocket, `onState` cannot fail the
     // request, so do that here.
     if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
@@ -533,7 +532,7 @@ export function createSession(options, emit) {
     lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
     if (lastSaves.length) await Promise.all(lastSaves);
-    backlog.flushImpatient();
+    backlog.flushBeforeLeaving();
     backlog.fail((op) => refusal(op, UNAVAILABLE, "logged out"));
     end("LOGOUT");
     requests.endAcquires();

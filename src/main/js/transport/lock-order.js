@@ -34,8 +34,9 @@
  */
 import { BUSY, causeOf } from "../base/errors.js";
 import { channelKeyOf, keysOf } from "../base/lock-ref.js";
-import { Queue, bySerial, isAny } from "../base/queue.js";
+import { dequeue, enqueue, isAny } from "../base/queue.js";
 /** @import { Json } from "../base/internal.js" */
+/** @import { Queue } from "../base/queue.js" */
 /** @import { Request } from "./requests.js" */
 
 /**
@@ -84,6 +85,8 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
 const wasSent = (/** @type {Request} */ { sends }) => sends > 0;
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
+const isFreeing = (/** @type {Request} */ { op }) => FREEING.includes(op);
+export const isRemoval = (/** @type {{ op: string }} */ { op }) => op === "removeChannel";
 export const isStorageCall = (/** @type {{ op: string }} */ { op }) => op.endsWith("ChannelMetadata");
 const usesStorage = (/** @type {Request} */ request) =>
   isStorageCall(request) || (request.op === "commitLock" && !!Object(request.fields).storage);
@@ -106,10 +109,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
   const queues = new Map();
   /** The latest pending request that uses the storage of each channel. @type {Map<string, StorageUse>} */
   const latestUses = new Map();
-  /** The pending removals of channels. @type {Set<Request>} */
-  const removals = new Set();
-  /** The pending requests that free a lock, by channel. @type {Map<string, Set<Request>>} */
-  const freeing = new Map();
+  /** The pending requests of each channel, oldest first. @type {Map<string, Queue<Request>>} */
+  const channels = new Map();
 
   /** @param {Request} request */
   const queuesOf = (request) => (places.get(request)?.keys ?? []).map((key) => /** @type {Queue<Request>} */ (queues.get(key)));
@@ -190,7 +191,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
 
   /** The latest request for which this one has to wait because of the channel's storage. @param {Request} request */
   const storageBlockerOf = (request) => {
-    if (!usesStorage(request) && !FREEING.includes(request.op)) return undefined;
+    if (!usesStorage(request) && !isFreeing(request)) return undefined;
     const blocks = (/** @type {Request} */ other) =>
       other.serial < request.serial && isPostponed(other) && (usesStorage(request) || isStorageCall(other));
     let use = places.get(request)?.use ?? latestUses.get(channelKeyOf(request.fields));
@@ -215,28 +216,25 @@ export function createLockOrder(transmit, sendPing, hurry) {
     else latestUses.delete(channelKeyOf(request.fields));
   };
 
+  /** @param {Request} request */
+  const channelOf = ({ fields }) => channels.get(channelKeyOf(fields));
+
   /** A request for which this one has to wait because one of the two removes their channel. @param {Request} request */
-  const removalBlockerOf = (request) =>
-    [...(removals.has(request) ? places : removals).keys()].find(
-      (other) => other.serial < request.serial && channelKeyOf(other.fields) === channelKeyOf(request.fields) && mayBeRefused(other),
-    );
+  const removalBlockerOf = (request) => {
+    const first = channelOf(request)?.find(isRemoval(request) ? isAny : isRemoval, mayBeRefused);
+    return first && first.serial < request.serial ? first : undefined;
+  };
 
   /** The locks that held-back requests will free in the channel of this request. @param {Request} request */
-  const keysToBeFreed = ({ fields }) => [...new Set([...(freeing.get(channelKeyOf(fields)) ?? [])].filter(isHeldBack).flatMap(lockKeysOf))];
+  const keysToBeFreed = (request) => [...new Set(channelOf(request)?.list(isFreeing).filter(isHeldBack).flatMap(lockKeysOf))];
 
   /** @param {Request} request */
   const remove = (request) => {
     resumeAfter(request);
     const { keys = [], use } = places.get(request) ?? {};
-    for (const key of keys) {
-      queues.get(key)?.delete(request);
-      if (!queues.get(key)?.size) queues.delete(key);
-    }
+    for (const key of keys) dequeue(queues, key, request);
     if (use) removeUse(use);
-    places.delete(request);
-    removals.delete(request);
-    const channelKey = channelKeyOf(request.fields);
-    if (freeing.get(channelKey)?.delete(request) && !freeing.get(channelKey)?.size) freeing.delete(channelKey);
+    if (places.delete(request)) dequeue(channels, channelKeyOf(request.fields), request);
   };
 
   return {
@@ -253,14 +251,12 @@ export function createLockOrder(transmit, sendPing, hurry) {
     add(request) {
       const awaitedKeys = request.op === "getLock" && !request.isPatient ? keysToBeFreed(request) : [];
       if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request) || awaitedKeys.length)) return;
-      const channelKey = channelKeyOf(request.fields);
-      if (FREEING.includes(request.op)) freeing.set(channelKey, (freeing.get(channelKey) ?? new Set()).add(request));
-      if (request.op === "removeChannel") removals.add(request);
-      const keys = removals.has(request) || request.op === "getLock" ? awaitedKeys : lockKeysOf(request);
+      const keys = isRemoval(request) || request.op === "getLock" ? awaitedKeys : lockKeysOf(request);
       const use = usesStorage(request) ? addUse(request) : undefined;
       const flags = { isRefused: false, isHeldBack: false, keepsTurn: false };
       places.set(request, { keys, use, ...flags, overtaken: new Set(), followers: new Set() });
-      for (const key of keys) queues.set(key, (queues.get(key) ?? new Queue(bySerial)).add(request));
+      for (const key of keys) enqueue(queues, key, request);
+      enqueue(channels, channelKeyOf(request.fields), request);
     },
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */

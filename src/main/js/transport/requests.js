@@ -24,12 +24,13 @@ import { activation, now, since, startTimer } from "../base/clock.js";
 import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
 import { keyOf, keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
-import { Queue, bySerial } from "../base/queue.js";
+import { bySerial, dequeue, enqueue } from "../base/queue.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLastCalls } from "./last-calls.js";
 import { createLockOrder, hadNoEffect } from "./lock-order.js";
 import { createPacing, continuesWork } from "./pacing.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
+/** @import { Queue } from "../base/queue.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
 const IS_IDEMPOTENT = /^(ask|get|sub|unsub|ping|renew)/;
@@ -163,10 +164,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const forget = (/** @type {Request} */ request) => {
     pending.delete(request);
     byId.delete(request.id);
-    for (const key of keysOf(request.fields)) {
-      byLock.get(key)?.delete(request);
-      if (!byLock.get(key)?.size) byLock.delete(key);
-    }
+    for (const key of keysOf(request.fields)) dequeue(byLock, key, request);
     backingOff.delete(request);
     pacing.remove(request);
     order.remove(request);
@@ -194,7 +192,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     request.isUrgent = continuesWork(request) || releasesSentAcquire(request);
     pending.add(request);
     byId.set(id, request);
-    for (const key of keysOf(fields)) byLock.set(key, (byLock.get(key) ?? new Queue(bySerial)).add(request));
+    for (const key of keysOf(fields)) enqueue(byLock, key, request);
     order.add(request);
     const setDeadline = () => {
       request.waitEndsAt = now() + waitMs;
@@ -427,6 +425,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     isCongested: pacing.isCongested,
     /** Whether a request for the lock is pending. @param {Fields} lock @param {string} [op] */
     has: (lock, op) => !!byLock.get(keyOf(lock))?.find(op ? ofOp(op) : undefined),
+    /** How many requests are pending for the busiest of these locks. @param {Fields} ref */
+    countOf: (ref) => Math.max(...keysOf(ref).map((key) => byLock.get(key)?.size ?? 0)),
     start,
     transmit,
     transmitWith,

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -182,11 +183,15 @@ final class ProcessCluster implements AutoCloseable {
         processes.forEach(process -> process.onExit().join());
     }
 
-    /** The process of the node. With a command prefix it is a descendant of the started process. */
+    /** The process of the node. With a command prefix it is a descendant of the started process. It may have children itself. */
     private ProcessHandle nodeProcess(int node) {
         ProcessHandle process = processes.get(node).toHandle();
-        while (process.children().findFirst().isPresent()) {
-            process = process.children().findFirst().get();
+        while (!process.info().command().orElse("").endsWith("/java")) {
+            Optional<ProcessHandle> child = process.children().findFirst();
+            if (child.isEmpty()) {
+                break;
+            }
+            process = child.get();
         }
         return process;
     }
