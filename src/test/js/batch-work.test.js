@@ -69,7 +69,6 @@ const BATCHES = {
   acquireAndRelease_ofOneLock: [(rtm) => Promise.allSettled([rtm.lock.acquireLock(ONE), rtm.lock.releaseLock(DOC)])],
   revokeLock_forOneLock: [(rtm) => rtm.lock.revokeLock({ ...DOC, owner: "nobody" }).catch(nothing), heldByBob],
   cancelAcquire_forOneLock: [(rtm) => rtm.lock.cancelAcquire(DOC), heldByBob],
-  askForLock_forOneLock: [(rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing), heldByBob],
   removeChannel_forRooms: [(rtm, i) => rtm.removeChannel(`room${i}`)],
   removeChannel_forOneRoom: [(rtm) => rtm.removeChannel("room")],
 };
@@ -80,6 +79,13 @@ for (const [name, batch] of Object.entries(BATCHES)) {
     assert.ok(large.total < GROWTH_MAX * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
   });
 }
+
+test("askForLock_costsTheSameForEachCall_onceItsLockIsCrowded", async (context) => {
+  const ask = (rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing);
+  const workOf = async (count) => count * (await workPerCall(context, count, ask, heldByBob)).total;
+  const [small, medium, large] = [await workOf(SMALL), await workOf(2 * SMALL), await workOf(3 * SMALL)];
+  assert.ok(large - medium < GROWTH_MAX * (medium - small), `${[small, medium, large]} steps`);
+});
 
 test("furtherCallOfALoop_costsLittleMoreThanCheckingItsArguments", async (context) => {
   const inLoop = async (count, call) => count * (await workPerCall(context, count, call)).inLoop;
