@@ -163,14 +163,12 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
         }
         config.timeWarnings().forEach(warning -> LogEvent.TIMES_DO_NOT_FIT.log(LOG, "why", warning));
         logDataFolder(config.data());
-        LogEvent.NODE_SERVES.log(
-                LOG,
-                "node",
-                config.node().name(),
-                "port",
-                node.httpPort(),
-                "login",
-                config.auth().mode());
+        LogEvent.NODE_SERVES
+                .on(LOG)
+                .addKeyValue("node", config.node().name())
+                .addKeyValue("port", node.httpPort())
+                .addKeyValue("login", config.auth().mode())
+                .log();
     }
 
     private void printReady(Config config, Node node) {

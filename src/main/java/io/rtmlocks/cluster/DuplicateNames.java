@@ -51,14 +51,12 @@ final class DuplicateNames {
 
     private void logDuplicate(Member first, Member duplicate) {
         if (!loggedDuplicates.contains(duplicate)) {
-            LogEvent.DUPLICATE_NAME.log(
-                    LOG,
-                    "node",
-                    duplicate.name(),
-                    "at",
-                    addressLookup.apply(first),
-                    "ignoredAt",
-                    addressLookup.apply(duplicate));
+            LogEvent.DUPLICATE_NAME
+                    .on(LOG)
+                    .addKeyValue("node", duplicate.name())
+                    .addKeyValue("at", addressLookup.apply(first))
+                    .addKeyValue("ignoredAt", addressLookup.apply(duplicate))
+                    .log();
         }
     }
 }

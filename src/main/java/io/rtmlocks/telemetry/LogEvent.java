@@ -143,7 +143,7 @@ public enum LogEvent {
                 .log();
     }
 
-    /** Starts a log line whose details vary: add them, then call {@code log()}. */
+    /** Starts a log line whose details are many, or vary: add them, then call {@code log()}. */
     public LoggingEventBuilder on(Logger log) {
         return log.atLevel(level).setMessage(message).addKeyValue(NAME_KEY, eventName());
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.awaitility.Awaitility;
 
 /**
- * The owners, waiters, leases, storage and journal in a {@linkplain RecordedFolders recorded folder}. They are written and checked through
- * the public protocols. Each exists twice: in the shard's snapshot, and in the log entries that follow it.
+ * The owners, waiters, leases, rooms, storage and journal in a {@linkplain RecordedFolders recorded folder}. They are written and checked
+ * through the public protocols. Each exists twice: in the shard's snapshot, and in the log entries that follow it.
  *
  * @param facts what the release that wrote them has replied
  */
@@ -25,6 +25,8 @@ public record SampleState(JsonObject facts) {
     private static final int PADDING_WRITES = 560;
 
     private static final String PADDING = "x".repeat(8_000);
+
+    private static final int FIRST_FORMAT_WITH_ROOMS = 22;
 
     /** Leases and the HTTP API came with the same format as the journal. */
     static boolean hasJournal(int format) {
@@ -64,7 +66,30 @@ public record SampleState(JsonObject facts) {
                 .put("owner", owner.resumeToken)
                 .put("waiter", waiter.resumeToken)
                 .put("waitId", waitId);
+        if (format >= FIRST_FORMAT_WITH_ROOMS) {
+            part.put("stage", writeStage(node, name + "-stage"));
+            part.put("removedRevision", storeIn(owner, name + "-removed"));
+            owner.callSuccessfully("removeChannel", "channel", name + "-removed");
+        }
         return hasJournal(format) ? part.put("lease", takeLease(node, name)) : part;
+    }
+
+    /** A moderated lock whose host has admitted the second waiter, and moved the third ahead of the first. */
+    private static JsonObject writeStage(NodeClients node, String name) {
+        TestClient host = node.login("host");
+        host.callLock("setLock", name, "moderated", true, "ttl", TTL_SECONDS);
+        List.of("carol", "dave", "erin").forEach(userId -> node.login(userId).queueFor(name));
+        host.callLock("admitWaiter", name, "userId", "dave");
+        host.callLock("moveWaiter", name, "userId", "erin", "position", 1);
+        JsonArray queue = JsonArray.of(JsonObject.of("userId", "erin"), JsonObject.of("userId", "carol"));
+        return JsonObject.of("lockName", name, "moderated", true, "owner", "dave", "queue", queue);
+    }
+
+    /** @return the revision of the channel's storage after a write */
+    private static long storeIn(TestClient client, String channel) {
+        JsonArray data = JsonArray.of(JsonObject.of("key", "k", "value", "v"));
+        return client.callSuccessfully("setChannelMetadata", "channel", channel, "data", data)
+                .getLong("majorRevision");
     }
 
     private static void store(TestClient client, String key, String value) {
@@ -105,6 +130,12 @@ public record SampleState(JsonObject facts) {
                 JsonObject lease = part.getJsonObject("lease");
                 assertHas(node.get("leases/" + lease.getString("id")), lease, "lease");
                 assertHas(takeLease(node, part.getString("name")), lease, "retried lease");
+            }
+            if (part.containsKey("stage")) {
+                JsonObject stage = part.getJsonObject("stage");
+                assertHas(reader.lockView(stage.getString("lockName")), stage, "stage");
+                assertThat(storeIn(reader, part.getString("name") + "-removed"))
+                        .isGreaterThan(part.getLong("removedRevision"));
             }
             assertHandOver(node, reader, part);
         }
@@ -164,6 +195,9 @@ public record SampleState(JsonObject facts) {
             assertThat(reader.lockView(name).getInteger("ttl")).isEqualTo(TTL_SECONDS);
             assertThat(reader.callLock("acquireLock", name).getLong("fencingToken"))
                     .isGreaterThan(part.getLong("fencingToken"));
+            if (part.containsKey("stage")) {
+                assertHas(reader.lockView(name + "-stage"), JsonObject.of("moderated", true), "stage");
+            }
         }
     }
 
