@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import io.rtmlocks.client.Requests.Purpose;
 import io.rtmlocks.client.Requests.Request;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,7 +54,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. A
  * removal with {@code onlyIfFree} must not cost the client a lock, so it waits for a ping behind the acquire: a node refuses a request
  * before it answers a later ping.
- * Confined to the event loop.
+ *
+ * <p>The requests that are held back form chains: each is checked again only when those that it directly waits for have moved on. A reply
+ * therefore costs the same however large a batch is. Confined to the event loop.
  */
 final class LockOrder {
     /** These must not happen twice, because somebody else may have the lock by then. So they cannot be repeated to repair the order. */
@@ -68,10 +70,37 @@ final class LockOrder {
 
     private static final Set<String> FREEING = Set.of("releaseLock", "commitLock", "removeLock", "revokeLock");
 
-    /** The place of a request in the queues of its locks. */
+    private static final Comparator<Place> BY_AGE = Comparator.comparingLong(place -> place.number);
+
+    /** Which requests of a lock or channel a queue has. The narrow ones let a search skip a batch that has no bearing on it. */
+    private enum Kind {
+        ALL,
+        ACQUIRES,
+        /** Of a lock: those that take, keep or free it, or are irreversible. */
+        OWNERSHIP,
+        /** Those that free a lock. */
+        FREEING,
+        /** Of a channel: its reads, writes and commits to the storage. */
+        STORAGE,
+        /** Of a channel: its reads and writes. */
+        STORAGE_CALLS,
+        /** Of a channel: its {@code getLock} requests. */
+        LISTINGS,
+        /** Of a channel: its removals. */
+        REMOVALS,
+        /** Of a channel: those that have been sent. */
+        SENT
+    }
+
+    /** Names a queue of pending requests. */
+    private record Key(LockRef subject, Kind kind) {}
+
+    /** The place of a request in the queues of its locks and its channel. */
     private final class Place {
         private final Request request;
-        private final Set<LockRef> locks = new LinkedHashSet<>();
+        private final LockRef channel;
+        private final List<LockRef> locks;
+        private final List<Key> keys = new ArrayList<>();
         private final long number = ++lastNumber;
 
         /** The earlier requests that may take effect after the attempts under the request's current id. */
@@ -80,7 +109,10 @@ final class LockOrder {
         /** For a {@code setLock} that has succeeded: the earlier requests because of which it is repeated. */
         private List<Place> undoers = List.of();
 
-        /** For a read or write: the requests that free a lock, and have waited for its reply. */
+        /** While the request is held back: the earlier ones that have to move on before it is checked again. */
+        private final Set<Place> awaited = new HashSet<>();
+
+        /** The later requests that have found this one in their way. */
         private final Set<Place> followers = new LinkedHashSet<>();
 
         /** For a read or write: whether a request that frees a lock has waited for it or for a later one. */
@@ -95,8 +127,10 @@ final class LockOrder {
         private boolean isHeldBack;
         private boolean wasRefused;
 
-        Place(Request request) {
+        Place(Request request, List<LockRef> locks) {
             this.request = request;
+            this.channel = request.channel();
+            this.locks = locks;
         }
 
         boolean waitsFor(Place earlier) {
@@ -130,11 +164,13 @@ final class LockOrder {
             return request.isInFlight() && ping != null && ping.isDone();
         }
 
-        void setHeldBack(boolean isNow) {
-            if (isNow != isHeldBack) {
-                isHeldBack = isNow;
-                queuesOf(this).forEach(queue -> queue.setHeldBack(this));
-            }
+        /** Whether, of the requests for its locks, it can only have to wait for those of the kind {@link Kind#OWNERSHIP}. */
+        private boolean onlyWaitsForOwnership() {
+            return isRelease() || isStorageCall() || request.purpose() == Purpose.KEEPS_LOCK;
+        }
+
+        private boolean concernsOwnership() {
+            return isAcquire() || isRelease() || isIrreversible() || request.purpose() == Purpose.KEEPS_LOCK;
         }
 
         private boolean isIrreversible() {
@@ -158,33 +194,12 @@ final class LockOrder {
         }
 
         private boolean sharesLockWith(Place other) {
-            return locks.stream().anyMatch(lock -> !lock.equals(lock.ofChannel()) && other.locks.contains(lock));
+            return request.removesChannel() || other.request.removesChannel() || !Collections.disjoint(locks, other.locks);
         }
 
         /** Such an acquire may be waiting for a later release, which therefore must not wait for this request. */
         private boolean followsUnsentAcquire() {
-            return before(this).anyMatch(earlier -> earlier.isAcquire() && !earlier.request.wasSent());
-        }
-    }
-
-    /** The pending requests of a lock, or of a channel's storage, oldest first. */
-    private static final class Queue {
-        private static final Comparator<Place> BY_AGE = Comparator.comparingLong(place -> place.number);
-
-        private final NavigableSet<Place> all = new TreeSet<>(BY_AGE);
-
-        /** An index, so that a reply need not visit the requests of a batch that are only waiting to be paced. */
-        private final NavigableSet<Place> heldBack = new TreeSet<>(BY_AGE);
-
-        /** For a channel's storage: an index of its reads and writes. */
-        private final NavigableSet<Place> storageCalls = new TreeSet<>(BY_AGE);
-
-        void setHeldBack(Place place) {
-            if (place.isHeldBack) {
-                heldBack.add(place);
-            } else {
-                heldBack.remove(place);
-            }
+            return acquiresBefore(this).anyMatch(acquire -> !acquire.request.wasSent());
         }
     }
 
@@ -193,14 +208,7 @@ final class LockOrder {
     private final Consumer<Request> onAwaited;
     private final Supplier<CompletableFuture<?>> ping;
     private final Map<Request, Place> places = new HashMap<>();
-    private final Map<LockRef, Queue> queues = new HashMap<>();
-
-    /** The pending removals of each channel. */
-    private final Map<LockRef, List<Place>> removals = new HashMap<>();
-
-    /** The pending requests of each channel that free a lock. */
-    private final Map<LockRef, Set<Place>> freeing = new HashMap<>();
-
+    private final Map<Key, NavigableSet<Place>> queues = new HashMap<>();
     private long lastNumber;
 
     /**
@@ -223,24 +231,9 @@ final class LockOrder {
         boolean changesLock =
                 Stream.of(IRREVERSIBLE, OVERWRITING, OTHER_CHANGES).anyMatch(ops -> ops.contains(request.operation()));
         if (changesLock || request.isStorageCall()) {
-            Place place = new Place(request);
-            places.put(request, place);
-            request.locks().forEach(lock -> join(place, lock));
-            request.storageChannel().ifPresent(channel -> join(place, channel));
-            if (request.removesChannel()) {
-                LockRef channel = request.storageChannel().orElseThrow();
-                queues.keySet().stream()
-                        .filter(lock -> lock.ofChannel().equals(channel))
-                        .toList()
-                        .forEach(lock -> join(place, lock));
-                removals.computeIfAbsent(channel, key -> new ArrayList<>()).add(place);
-            }
-            if (FREEING.contains(request.operation())) {
-                freeing.computeIfAbsent(request.channel(), key -> new LinkedHashSet<>())
-                        .add(place);
-            }
+            join(new Place(request, request.locks()));
         } else if (readsLocks(request)) {
-            locksToBeFreed(request).forEach(lock -> join(places.computeIfAbsent(request, Place::new), lock));
+            addRead(request);
         }
     }
 
@@ -250,28 +243,69 @@ final class LockOrder {
         return isRead && request.purpose() == Purpose.WORK && !request.mayBeHeld();
     }
 
-    /** The locks that this request reads, and that an unsent request frees. */
-    private List<LockRef> locksToBeFreed(Request read) {
-        return freeing.getOrDefault(read.channel(), Set.of()).stream()
-                .filter(place -> place.isPostponed && !place.wasRefused)
-                .flatMap(place -> place.request.locks().stream())
-                .filter(lock ->
-                        read.operation().equals("getLock") || read.locks().contains(lock))
-                .toList();
+    /** A {@code getLock} queues behind the previous one, which already waits for the requests that were made before it. */
+    private void addRead(Request read) {
+        NavigableSet<Place> listings = queue(read.channel(), Kind.LISTINGS);
+        boolean isListing = read.operation().equals("getLock");
+        boolean followsListing = isListing && !listings.isEmpty();
+        List<LockRef> toBeFreed;
+        if (isListing) {
+            NavigableSet<Place> freeing = queue(read.channel(), Kind.FREEING);
+            toBeFreed = (followsListing ? freeing.tailSet(listings.last()) : freeing)
+                    .stream()
+                            .filter(LockOrder::isUnsent)
+                            .flatMap(place -> place.locks.stream())
+                            .distinct()
+                            .toList();
+        } else {
+            toBeFreed = read.locks().stream()
+                    .filter(lock -> queue(lock, Kind.FREEING).stream().anyMatch(LockOrder::isUnsent))
+                    .toList();
+        }
+        if (followsListing || !toBeFreed.isEmpty()) {
+            join(new Place(read, toBeFreed));
+        }
     }
 
-    /** Adds the request to a lock's queue, where it also finds the pending removals of the channel. */
-    private void join(Place place, LockRef lock) {
-        Queue queue = queues.computeIfAbsent(lock, key -> new Queue());
-        for (Place each : Stream.concat(removals.getOrDefault(lock.ofChannel(), List.of()).stream(), Stream.of(place))
-                .toList()) {
-            if (each.locks.add(lock)) {
-                queue.all.add(each);
-                queue.setHeldBack(each);
-                if (each.isStorageCall() && lock.equals(lock.ofChannel())) {
-                    queue.storageCalls.add(each);
-                }
+    private static boolean isUnsent(Place place) {
+        return place.isPostponed && !place.wasRefused;
+    }
+
+    private void join(Place place) {
+        Request request = place.request;
+        places.put(request, place);
+        Stream.concat(Stream.of(place.channel), place.locks.stream()).forEach(subject -> {
+            join(place, subject, Kind.ALL);
+            if (place.isAcquire()) {
+                join(place, subject, Kind.ACQUIRES);
             }
+            if (FREEING.contains(request.operation())) {
+                join(place, subject, Kind.FREEING);
+            }
+        });
+        if (place.concernsOwnership()) {
+            place.locks.forEach(lock -> join(place, lock, Kind.OWNERSHIP));
+        }
+        if (place.isStorageCall()) {
+            join(place, place.channel, Kind.STORAGE_CALLS);
+        }
+        sharedKindOf(request).ifPresent(kind -> join(place, place.channel, kind));
+    }
+
+    /** The queue of its channel in which a request takes turns with its like, whichever locks they name. */
+    private static Optional<Kind> sharedKindOf(Request request) {
+        if (request.removesChannel()) {
+            return Optional.of(Kind.REMOVALS);
+        }
+        return request.operation().equals("getLock")
+                ? Optional.of(Kind.LISTINGS)
+                : request.storageChannel().map(channel -> Kind.STORAGE);
+    }
+
+    private void join(Place place, LockRef subject, Kind kind) {
+        Key key = new Key(subject, kind);
+        if (queues.computeIfAbsent(key, any -> new TreeSet<>(BY_AGE)).add(place)) {
+            place.keys.add(key);
         }
     }
 
@@ -281,18 +315,12 @@ final class LockOrder {
             return;
         }
         place.isPostponed = false;
-        place.setHeldBack(false);
-        resumeAfter(place);
-        resume(List.copyOf(place.followers));
-        queuesOf(place).forEach(queue -> queue.storageCalls.remove(place));
-        request.storageChannel()
-                .ifPresent(channel -> removals.computeIfPresent(
-                        channel, (key, all) -> all.remove(place) && all.isEmpty() ? null : all));
-        freeing.computeIfPresent(request.channel(), (key, all) -> all.remove(place) && all.isEmpty() ? null : all);
-        for (LockRef lock : place.locks) {
-            queues.computeIfPresent(
-                    lock, (key, queue) -> queue.all.remove(place) && queue.all.isEmpty() ? null : queue);
+        place.isHeldBack = false;
+        place.awaited.clear();
+        for (Key key : place.keys) {
+            queues.computeIfPresent(key, (any, queue) -> queue.remove(place) && queue.isEmpty() ? null : queue);
         }
+        resumeAfter(place);
     }
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. */
@@ -301,34 +329,52 @@ final class LockOrder {
         if (place == null) {
             return false;
         }
-        List<Place> awaited = before(place).filter(place::waitsFor).toList();
+        List<Place> awaited = new ArrayList<>();
+        for (NavigableSet<Place> queue : queuesToWaitIn(place)) {
+            for (Place earlier : queue.headSet(place, false).descendingSet()) {
+                if (place.waitsFor(earlier)) {
+                    awaited.add(earlier);
+                    if (earlier.isHeldBack) {
+                        break;
+                    }
+                }
+            }
+        }
         awaited.forEach(earlier -> onAwaited.accept(earlier.request));
         if (request.removesOnlyIfFree()) {
             awaited.stream()
                     .filter(earlier -> earlier.request.mayBeQueued() && !earlier.needsPing)
                     .forEach(this::pingBehind);
         }
-        boolean followsStorage = followsStorage(place);
-        place.setHeldBack(followsStorage || !awaited.isEmpty());
+        awaitedStorageCall(place).ifPresent(awaited::add);
+        place.awaited.clear();
+        place.awaited.addAll(awaited);
+        awaited.forEach(earlier -> earlier.followers.add(place));
+        place.isHeldBack = !awaited.isEmpty();
         place.isPostponed |= place.isHeldBack;
         return place.isHeldBack;
     }
 
-    /** Decides whether a request has to wait for reads or writes because it frees a lock. If so, it follows the latest of them. */
-    private boolean followsStorage(Place place) {
+    /** The queues that have all the requests for which this one may have to wait. */
+    private List<NavigableSet<Place>> queuesToWaitIn(Place place) {
+        if (place.request.removesChannel()) {
+            return List.of(queue(place.channel, Kind.ALL));
+        }
+        List<NavigableSet<Place>> found = new ArrayList<>();
+        place.locks.forEach(lock -> found.add(queue(lock, place.onlyWaitsForOwnership() ? Kind.OWNERSHIP : Kind.ALL)));
+        sharedKindOf(place.request).ifPresent(kind -> found.add(queue(place.channel, kind)));
+        found.add(queue(place.channel, Kind.REMOVALS));
+        return found;
+    }
+
+    /** The latest of the reads and writes for which a request has to wait because it frees a lock. Gives them all priority. */
+    private Optional<Place> awaitedStorageCall(Place place) {
         Request request = place.request;
         if (!FREEING.contains(request.operation()) || request.storageChannel().isPresent()) {
-            return false;
+            return Optional.empty();
         }
-        NavigableSet<Place> calls = storageCallsOf(request);
-        if (calls.isEmpty()) {
-            return false;
-        }
-        NavigableSet<Place> earlier = calls.headSet(unsentAcquireBefore(place).orElse(place), false);
-        if (earlier.isEmpty()) {
-            return false;
-        }
-        earlier.last().followers.add(place);
+        NavigableSet<Place> earlier = queue(place.channel, Kind.STORAGE_CALLS)
+                .headSet(unsentAcquireBefore(place).orElse(place), false);
         for (Place call : earlier.descendingSet()) {
             if (call.isFollowed) {
                 break;
@@ -336,25 +382,19 @@ final class LockOrder {
             call.isFollowed = true;
             onAwaited.accept(call.request);
         }
-        return true;
+        return earlier.isEmpty() ? Optional.empty() : Optional.of(earlier.last());
     }
 
     /** Such an acquire may be waiting for this release, and later writes for the acquire. */
     private Optional<Place> unsentAcquireBefore(Place place) {
-        return before(place)
-                .filter(earlier -> place.isRelease() && earlier.isAcquire())
-                .filter(acquire -> acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
-                .min(Queue.BY_AGE);
-    }
-
-    /** The pending reads and writes in the channel of this request, oldest first. */
-    private NavigableSet<Place> storageCallsOf(Request request) {
-        Queue queue = queues.get(request.channel());
-        return queue == null ? new TreeSet<>(Queue.BY_AGE) : queue.storageCalls;
+        return acquiresBefore(place)
+                .filter(acquire ->
+                        place.isRelease() && acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
+                .min(BY_AGE);
     }
 
     int storageCallCount(Request request) {
-        return storageCallsOf(request).size();
+        return queue(request.channel(), Kind.STORAGE_CALLS).size();
     }
 
     private void pingBehind(Place acquire) {
@@ -385,10 +425,14 @@ final class LockOrder {
             remove(request);
         }
         Place place = places.get(request);
-        if (place != null && place.needsPing) {
+        if (place == null) {
+            return;
+        }
+        join(place, place.channel, Kind.SENT);
+        if (place.needsPing) {
             pingBehind(place);
         }
-        if (place != null && place.isPostponed) {
+        if (place.isPostponed) {
             place.isPostponed = place.wasRefused && !request.mayBeQueued();
             resumeAfter(place);
         }
@@ -399,7 +443,7 @@ final class LockOrder {
         Place place = places.get(request);
         if (place != null) {
             place.isPostponed = true;
-            place.setHeldBack(false);
+            place.isHeldBack = false;
         }
     }
 
@@ -414,7 +458,7 @@ final class LockOrder {
         if (!request.wasSent()) {
             place.overtaken.clear();
         }
-        after(place)
+        queue(place.channel, Kind.SENT).tailSet(place, false).stream()
                 .filter(later -> later.request.wasSent() && !later.isStorageCall() && later.sharesLockWith(place))
                 .forEach(later -> later.overtaken.add(place));
     }
@@ -454,30 +498,30 @@ final class LockOrder {
         return place.endedWithoutEffect;
     }
 
-    /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
+    /** Lets the requests that have only waited for this one try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
-        resume(queuesOf(place)
-                .flatMap(queue -> queue.heldBack.tailSet(place, false).stream())
-                .toList());
-    }
-
-    private void resume(List<Place> heldBack) {
-        if (!heldBack.isEmpty()) {
-            loop.execute(() -> heldBack.stream()
-                    .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))
-                    .forEach(later -> transmit.accept(later.request)));
+        List<Place> due = new ArrayList<>();
+        for (Place later : place.followers) {
+            if (later.awaited.remove(place) && later.awaited.isEmpty()) {
+                due.add(later);
+            }
+        }
+        place.followers.clear();
+        if (!due.isEmpty()) {
+            due.sort(BY_AGE);
+            loop.execute(() ->
+                    due.stream().filter(later -> later.isHeldBack).forEach(later -> transmit.accept(later.request)));
         }
     }
 
-    private Stream<Place> before(Place place) {
-        return queuesOf(place).flatMap(queue -> queue.all.headSet(place, false).stream());
+    private Stream<Place> acquiresBefore(Place place) {
+        List<LockRef> subjects = place.request.removesChannel() ? List.of(place.channel) : place.locks;
+        return subjects.stream().flatMap(subject -> queue(subject, Kind.ACQUIRES).headSet(place, false).stream());
     }
 
-    private Stream<Place> after(Place place) {
-        return queuesOf(place).flatMap(queue -> queue.all.tailSet(place, false).stream());
-    }
-
-    private Stream<Queue> queuesOf(Place place) {
-        return place.locks.stream().map(queues::get).filter(Objects::nonNull);
+    /** Oldest first. */
+    private NavigableSet<Place> queue(LockRef subject, Kind kind) {
+        NavigableSet<Place> queue = queues.get(new Key(subject, kind));
+        return queue == null ? new TreeSet<>(BY_AGE) : queue;
     }
 }

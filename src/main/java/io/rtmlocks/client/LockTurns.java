@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -56,11 +56,7 @@ final class LockTurns {
     private final LockRef lock;
     private final SessionLocks locks;
     private final Requests requests;
-    private final Set<AcquireCall> waiting = new LinkedHashSet<>();
-
-    /** Those of the {@link #waiting} calls that want several locks. */
-    private final Set<AcquireCall> waitingLists = new LinkedHashSet<>();
-
+    private final TurnQueue queue = new TurnQueue();
     private State state = State.FREE;
 
     /** The call that is acquiring the lock; null if there is none, or once the call has returned its grant. */
@@ -93,7 +89,7 @@ final class LockTurns {
     private Requests.@Nullable Request latestAcquire;
 
     /** For each pending request of {@link #onEnding}: the sequence number of the last call before it. */
-    private final List<Long> ownEndArrivals = new ArrayList<>(0);
+    private final Queue<Long> ownEndArrivals = new ArrayDeque<>(0);
 
     /** The number of unanswered renewals and commits. The next call for the lock does not start until it is zero. */
     private int pendingChanges;
@@ -126,7 +122,7 @@ final class LockTurns {
 
     /** This client's calls for the lock that have not returned yet. */
     List<AcquireCall> calls() {
-        return Stream.concat(waiting.stream(), call().stream()).toList();
+        return Stream.concat(waiting().stream(), call().stream()).toList();
     }
 
     /** The validity, while the lock is GRANTED or HELD. */
@@ -188,37 +184,18 @@ final class LockTurns {
 
     /** Whether the client has the lock or a call waits for it, so that the client needs a connection soon. */
     boolean needsConnection() {
-        return isHeld() || isInUse() || !waiting.isEmpty() || (state != State.HELD && state != State.FREE);
+        return isHeld() || isInUse() || !waiting().isEmpty() || (state != State.HELD && state != State.FREE);
     }
 
     // Turns
 
-    /** This client's calls that are waiting for their turn to acquire the lock, in queue order. */
+    /** This client's calls that are waiting for their turn to acquire the lock, oldest first. */
     Set<AcquireCall> waiting() {
-        return waiting;
+        return queue.calls();
     }
 
-    Set<AcquireCall> waitingLists() {
-        return waitingLists;
-    }
-
-    void enqueue(AcquireCall call) {
-        waiting.add(call);
-        if (call.turns().size() > 1) {
-            waitingLists.add(call);
-        }
-    }
-
-    private boolean dequeue(AcquireCall call) {
-        waitingLists.remove(call);
-        return waiting.remove(call);
-    }
-
-    void moveToFront(AcquireCall call) {
-        List<AcquireCall> all = List.copyOf(waiting);
-        waiting.clear();
-        waiting.add(call);
-        waiting.addAll(all);
+    TurnQueue queue() {
+        return queue;
     }
 
     /** The arrival number of the call that holds or is acquiring the lock; empty if there is none, or it is giving the lock up. */
@@ -233,7 +210,7 @@ final class LockTurns {
     }
 
     void reserveFor(AcquireCall call) {
-        dequeue(call);
+        queue.remove(call);
         state = State.RESERVED;
         current = call;
         userArrival = call.place().arrival();
@@ -241,7 +218,7 @@ final class LockTurns {
 
     /** Removes a call that is waiting for the lock or acquiring it, so that the next call can proceed. */
     void leave(AcquireCall call) {
-        if (dequeue(call)) {
+        if (queue.remove(call)) {
             advance();
         } else if (call.equals(current)) {
             free();
@@ -377,8 +354,8 @@ final class LockTurns {
         if (failure.isDismissal() || isRemoval) {
             long lastArrival = ownEndArrivals.stream().findFirst().orElse(Long.MAX_VALUE);
             locks.refuse(
-                    waiting.stream()
-                            .filter(call -> call.place().arrival() <= lastArrival)
+                    waiting().stream()
+                            .takeWhile(call -> call.place().arrival() <= lastArrival)
                             .filter(call -> failure.isDismissal() || call.mayLiftLimit(failure))
                             .toList(),
                     failure);

@@ -21,12 +21,17 @@ import java.util.stream.LongStream;
  * <p>A task that has already overtaken the list may need another of its locks, which would deadlock again. If a closed list stays blocked,
  * it therefore reopens until the current owners of its locks are done. The delay before it reopens doubles each time.
  *
+ * <p>Of several lists for the same locks, all but the first count as open, so that a search need not visit them.
+ *
  * <p>{@code locks/list-overtaking.js} has the same rule. Confined to the event loop.
  */
 final class TurnOrder {
     /** The place of one call in the order. */
     static final class Place {
         private long arrival;
+
+        /** Orders the queues. It is the arrival number, unless the call has been moved to the front. */
+        private long rank;
 
         /**
          * For a call that wants several locks: the arrival numbers of the calls that were blocking it when its timer last fired. Other
@@ -40,6 +45,10 @@ final class TurnOrder {
         /** The call's sequence number: a call that joins the queues later has a higher one. */
         long arrival() {
             return arrival;
+        }
+
+        long rank() {
+            return rank;
         }
 
         void cancelTimer() {
@@ -67,8 +76,11 @@ final class TurnOrder {
 
     void add(AcquireCall call) {
         call.place().arrival = ++arrivals;
-        call.turns().forEach(lock -> lock.enqueue(call));
-        onChange(call.turns());
+        call.place().rank = arrivals;
+        call.turns().forEach(lock -> lock.queue().add(call));
+        if (!isOpenList(call)) {
+            onChange(call.turns());
+        }
     }
 
     /**
@@ -80,7 +92,9 @@ final class TurnOrder {
     boolean admitIfNext(AcquireCall call) {
         boolean isNext = isNext(call);
         if (isNext) {
-            call.turns().forEach(lock -> lock.moveToFront(call));
+            call.turns().forEach(lock -> lock.queue().heads().remove(call));
+            call.place().rank = -call.place().arrival;
+            call.turns().forEach(lock -> lock.queue().heads().add(call));
         }
         return isNext;
     }
@@ -125,9 +139,21 @@ final class TurnOrder {
             }
         } else if (first.turns().stream().allMatch(LockTurns::isFree) && isFirst(first)) {
             begin(first);
-        } else if (first.turns().size() > 1 && usersOf(first).findAny().isPresent()) {
-            openLater(first);
+        } else if (first.turns().size() > 1) {
+            if (usersOf(first).findAny().isPresent()) {
+                openLater(first);
+            }
+            watchClosedLists(lock, first);
         }
+    }
+
+    /** The lock's queue stands still behind closed lists. Checks it again when a call takes one of their locks, which may open them. */
+    private static void watchClosedLists(LockTurns lock, AcquireCall first) {
+        first.turns().stream()
+                .flatMap(each -> firstOf(each).stream())
+                .distinct()
+                .flatMap(call -> call.turns().stream())
+                .forEach(each -> each.queue().addWatcher(lock));
     }
 
     private void begin(AcquireCall call) {
@@ -135,8 +161,8 @@ final class TurnOrder {
         for (LockTurns lock : call.turns()) {
             lock.next().filter(other -> !other.equals(call)).ifPresent(AcquireCall::dropReservation);
             lock.reserveFor(call);
-            // Lists that wait for this lock may now be overtaken, so check the queues of their other locks again.
-            lock.waitingLists().forEach(list -> changed.addAll(list.turns()));
+            changed.add(lock);
+            changed.addAll(lock.queue().takeWatchers());
         }
         call.acquire();
     }
@@ -157,8 +183,13 @@ final class TurnOrder {
         return call.turns().stream().allMatch(lock -> firstOf(lock).equals(Optional.of(call)));
     }
 
+    /** The first call that may not be overtaken. Calls that came after the lock's user do not count: they are open, or simply wait. */
     static Optional<AcquireCall> firstOf(LockTurns lock) {
-        return lock.waiting().stream().filter(call -> !isOpenList(call)).findFirst();
+        long userArrival = lock.userArrival().orElse(Long.MAX_VALUE);
+        return lock.queue().heads().stream()
+                .takeWhile(call -> call.place().rank < userArrival)
+                .filter(call -> !isOpenList(call))
+                .findFirst();
     }
 
     private static boolean isOpenList(AcquireCall call) {
