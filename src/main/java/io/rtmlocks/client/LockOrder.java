@@ -194,7 +194,9 @@ final class LockOrder {
         }
 
         private boolean sharesLockWith(Place other) {
-            return request.removesChannel() || other.request.removesChannel() || !Collections.disjoint(locks, other.locks);
+            return request.removesChannel()
+                    || other.request.removesChannel()
+                    || !Collections.disjoint(locks, other.locks);
         }
 
         /** Such an acquire may be waiting for a later release, which therefore must not wait for this request. */

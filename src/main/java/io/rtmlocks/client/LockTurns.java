@@ -120,9 +120,21 @@ final class LockTurns {
         next = call;
     }
 
-    /** This client's calls for the lock that have not returned yet. */
-    List<AcquireCall> calls() {
-        return Stream.concat(waiting().stream(), call().stream()).toList();
+    /** Finds the calls for the lock that have been made by now, later on. That spares each removal in a batch a copy of the queue. */
+    Supplier<Stream<AcquireCall>> callsSoFar() {
+        long lastArrival = locks.turnOrder().lastArrival();
+        // These may get a new arrival number, if they yield in a deadlock.
+        List<AcquireCall> begun =
+                Stream.concat(call().stream(), next().stream()).toList();
+        return () -> Stream.of(
+                        waitingUpTo(lastArrival),
+                        call().filter(call -> call.place().arrival() <= lastArrival).stream(),
+                        begun.stream())
+                .flatMap(calls -> calls);
+    }
+
+    private Stream<AcquireCall> waitingUpTo(long lastArrival) {
+        return waiting().stream().takeWhile(call -> call.place().arrival() <= lastArrival);
     }
 
     /** The validity, while the lock is GRANTED or HELD. */
@@ -354,8 +366,7 @@ final class LockTurns {
         if (failure.isDismissal() || isRemoval) {
             long lastArrival = ownEndArrivals.stream().findFirst().orElse(Long.MAX_VALUE);
             locks.refuse(
-                    waiting().stream()
-                            .takeWhile(call -> call.place().arrival() <= lastArrival)
+                    waitingUpTo(lastArrival)
                             .filter(call -> failure.isDismissal() || call.mayLiftLimit(failure))
                             .toList(),
                     failure);

@@ -63,6 +63,15 @@ import org.jspecify.annotations.Nullable;
  * however many, and logs a warning if that goes on for 10 seconds. Their timeouts include that wait. Releases and renewals do not wait in
  * that queue. If your program needs more, raise {@code limits.acquirePerSecond} on the nodes, or use several clients.
  *
+ * <p>A call costs the same however large its batch is, except in three kinds of batch, which you should keep to about a hundred calls:
+ *
+ * <ul>
+ *   <li>Renewals, which all leave at once. The service may disconnect a client that sends thousands.
+ *   <li>Removals of one channel that alternate with acquires in that channel.
+ *   <li>Calls of {@link #acquireAllAsync} for different sets of locks that all have two locks in common, while another call of this client
+ *       holds only one of those two.
+ * </ul>
+ *
  * <p>Calls that change the same lock take effect in their order, even if you do not wait for their futures. While one is queued or retried,
  * later ones wait for it. Renewals do not, and a release waits only for calls that need the grant or end it, and for earlier calls to the
  * storage of its channel. Removing a lock or its channel fails this client's earlier calls that are waiting for it.

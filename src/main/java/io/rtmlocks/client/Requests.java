@@ -235,6 +235,10 @@ final class Requests {
     private final Consumer<LocksException> retryListener;
     private final Set<Request> pending = new LinkedHashSet<>();
     private final Map<Long, Request> byId = new HashMap<>();
+
+    /** Requests that have timed out on their way, by id. They keep their room in the window, or a batch that times out would all leave. */
+    private final Map<Long, Request> overdue = new HashMap<>();
+
     private NodeAbilities node = NodeAbilities.of(new Frame(Map.of()));
     private long lastId;
     private long highestSentId;
@@ -302,7 +306,12 @@ final class Requests {
     }
 
     private Request withTimeout(Request request) {
-        scheduler.onTimeout(request, timeoutMillis, () -> fail(request, "timed out waiting for a reply"));
+        scheduler.onTimeout(request, timeoutMillis, () -> {
+            if (request.isInFlight && !request.mayBeHeld()) {
+                overdue.put(request.id, request);
+            }
+            fail(request, "timed out waiting for a reply");
+        });
         return request;
     }
 
@@ -422,6 +431,7 @@ final class Requests {
     void onReply(Frame reply) {
         Request request = byId.get(reply.number("id"));
         if (request == null) {
+            onLateReply(reply);
             return;
         }
         LocksException refusal = reply.number("errorCode") == 0 ? null : LocksException.of(request.operation, reply);
@@ -444,6 +454,17 @@ final class Requests {
             request.complete(reply);
         } else {
             request.completeExceptionally(refusal);
+        }
+    }
+
+    /** Frees the room of an overdue request. After a refusal for the rate limit, that takes as long as a retry would. */
+    private void onLateReply(Frame reply) {
+        Request request = overdue.remove(reply.number("id"));
+        if (request != null && reply.number("errorCode") == LocksException.RATE_LIMITED) {
+            refusals.onRefused(scheduler.loop().nowMillis());
+            scheduler.loop().schedule(BACKOFF_MILLIS, () -> forget(request));
+        } else if (request != null) {
+            forget(request);
         }
     }
 
@@ -542,6 +563,7 @@ final class Requests {
 
     void onConnected() {
         outage = null;
+        overdue.clear();
         List.of(acquirePace, otherPace, storagePace).forEach(RequestPace::onConnected);
         all().stream().filter(request -> !request.isRetried).forEach(this::forget);
         all().forEach(this::transmit);
@@ -583,7 +605,7 @@ final class Requests {
         byId.remove(request.id);
         order.remove(request);
         RequestPace pace = paceOf(request);
-        if (pace != null) {
+        if (pace != null && !overdue.containsKey(request.id)) {
             pace.onEnded(request);
         }
     }

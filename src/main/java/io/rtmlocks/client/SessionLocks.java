@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -122,15 +123,14 @@ final class SessionLocks {
         if (operation.equals("removeLock") && Boolean.TRUE.equals(fields.get("onlyIfFree"))) {
             affected.forEach(lock -> TurnOrder.firstOf(lock).ifPresent(AcquireCall::reserveIfNext));
         }
-        List<AcquireCall> earlier = ofWaiters == null
-                ? List.of()
-                : affected.stream().flatMap(lock -> lock.calls().stream()).toList();
+        List<Supplier<Stream<AcquireCall>>> earlier =
+                affected.stream().map(LockTurns::callsSoFar).toList();
         Requests.Request request = requests.start(purpose, operation, fields);
         affected.forEach(lock -> lock.onEnding(request));
         CompletableFuture<Frame> result = new CompletableFuture<>();
         var unused = request.whenComplete((reply, failure) -> {
             if (failure == null && ofWaiters != null) {
-                refuse(earlier, ofWaiters);
+                refuse(earlier.stream().flatMap(Supplier::get).toList(), ofWaiters);
             }
             Scheduler.complete(result, reply, failure);
         });
@@ -145,8 +145,7 @@ final class SessionLocks {
                     .anyMatch(granted::contains);
         }
         return operation.endsWith("ChannelMetadata")
-                && locksByChannel.getOrDefault(LockRef.channelOf(fields), Set.of()).stream()
-                        .anyMatch(granted::contains);
+                && grantedIn(LockRef.channelOf(fields)).findAny().isPresent();
     }
 
     private List<LockTurns> locksEndedBy(String operation, Map<String, Object> fields) {

@@ -5,20 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program makes 100,000 calls at once, while it holds a lock. A cost for each call that grows with their number would take many times
@@ -30,6 +37,14 @@ class BatchTest {
     private static final int CALLS = 100_000;
     private static final int STEP_MILLIS = 10;
 
+    /** The size of the batches whose CPU time is measured. They need about a tenth of the limit, and more than all of it with a scan. */
+    private static final int MEASURED_CALLS = 12_000;
+
+    private static final Duration CPU_TIME_MAX = Duration.ofSeconds(6);
+
+    private static final Duration REQUEST_TIMEOUT = Duration.ofDays(1);
+    private static final List<?> ITEMS = List.of(Map.of("key", "k", "value", "v"));
+
     // The default limits of a node
     private static final int BURST = 1_000;
     private static final int REFUSALS_IN_A_ROW = 500;
@@ -37,8 +52,9 @@ class BatchTest {
 
     private final Logger logger = Logger.getLogger(LocksClient.class.getName());
     private final ScriptedNode node = new ScriptedNode();
-    private final LocksClient client = node.open(node.settings().requestTimeout(Duration.ofDays(1)));
+    private final LocksClient client = node.open(node.settings().requestTimeout(REQUEST_TIMEOUT));
     private final List<JsonObject> queued = new ArrayList<>();
+    private final SplittableRandom random = new SplittableRandom(1);
     private double allowance = BURST;
     private long fencingToken = 1;
     private long heartbeats;
@@ -50,6 +66,7 @@ class BatchTest {
     @BeforeEach
     void logIn() {
         logger.setLevel(Level.OFF);
+        node.abilities.put("guardsRemovals", true);
         node.welcome(false);
     }
 
@@ -84,6 +101,87 @@ class BatchTest {
                         Map.of("channel", "orders", "data", List.of(Map.of("key", "k", "value", "v" + i)))));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"same two", "two of ten", "two of a thousand", "one in common", "same two, and each alone"})
+    void callsForSeveralLocks_costTheSameForEach(String kind) {
+        measure(i -> switch (kind) {
+            case "same two" -> withLocks("a", "b");
+            case "two of ten" -> withLocks("a" + random.nextInt(10), "a" + random.nextInt(10));
+            case "two of a thousand" -> withLocks("a" + random.nextInt(1_000), "a" + random.nextInt(1_000));
+            case "one in common" -> withLocks("bank", "a" + i);
+            default -> i % 2 == 0 ? withLocks("a", "b") : withLock(random.nextBoolean() ? "a" : "b");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"setLock", "askForLock", "revokeLock", "removeLock"})
+    void requestsForOneLock_costTheSameForEach(String operation) {
+        measure(i -> request(operation, "order"));
+    }
+
+    @Test
+    void commitsToOneStorage_costTheSameForEach() {
+        measure(i -> client.request("commitLock", Map.of("channel", "orders", "lockName", "a" + i, "storage", ITEMS)));
+    }
+
+    @Test
+    void guardedWrites_costTheSameForEach_betweenChangesOfTheirLock() {
+        measure(i -> i % 2 == 0 ? writeUnder("order") : request("setLock", "order"));
+    }
+
+    @Test
+    void guardedWrites_costTheSameForEach_whileTheReleaseWaitsForThem() {
+        CompletableFuture<Grant> grant = client.acquireAsync("orders", "order", AcquireOptions.CREATE);
+        step(0);
+
+        measure(i -> i < MEASURED_CALLS - 1 ? writeUnder("order") : grant.join().releaseAsync());
+    }
+
+    @Test
+    void writes_costTheSameForEach_whileAcquiresWaitInTheirChannel() {
+        measure(i -> CompletableFuture.allOf(withLock("a" + i), writeUnder("order")));
+    }
+
+    @Test
+    void readsBetweenRemovals_costTheSameForEach() {
+        measure(i ->
+                i % 2 == 0 ? request("removeLock", "a" + i) : client.request("getLock", Map.of("channel", "orders")));
+    }
+
+    @Test
+    void acquiresBetweenRemovalsOfTheirLock_costTheSameForEach() {
+        measure(i -> i % 2 == 0 ? withLock("order").exceptionally(removed -> null) : request("removeLock", "order"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"many channels", "one channel", "between new locks", "after a batch"})
+    void removalsOfChannels_costTheSameForEach(String kind) {
+        measure(i -> switch (kind) {
+            case "many channels" -> client.removeChannelAsync("orders-" + i);
+            case "one channel" -> client.removeChannelAsync("orders");
+            case "between new locks" -> i % 2 == 0 ? request("setLock", "a" + i) : client.removeChannelAsync("orders");
+            default ->
+                i < MEASURED_CALLS - 1
+                        ? withLock("a" + i).exceptionally(removed -> null)
+                        : client.removeChannelAsync("orders");
+        });
+    }
+
+    @Test
+    void requestsThatTimeOutInTheQueue_doNotAllLeaveAtTheLastMoment() {
+        ScriptedNode slow = new ScriptedNode();
+        LocksClient hasty = slow.open(slow.settings().requestTimeout(Duration.ofSeconds(1)));
+        slow.welcome(false);
+        for (int i = 0; i < 2 * UNANSWERED_MAX; i++) {
+            hasty.request("revokeLock", Map.of("channel", "orders", "lockName", "order"));
+        }
+
+        slow.loop.advance(1_000);
+
+        assertThat(Stream.generate(slow::poll).takeWhile(Objects::nonNull).count())
+                .isLessThan(REFUSALS_IN_A_ROW);
+    }
+
     @Test
     void acquiresThatWaitInQueues_holdNoOtherCallUp() {
         IntStream.range(0, BURST - 1).forEach(i -> withLock("busy-" + i));
@@ -114,17 +212,42 @@ class BatchTest {
         return client.withLockAsync("orders", name, AcquireOptions.CREATE, CompletableFuture::completedFuture);
     }
 
-    /** Returns how long the batch has taken. */
+    private CompletableFuture<?> withLocks(String... names) {
+        return client.acquireAllAsync("orders", List.of(names), AcquireOptions.CREATE)
+                .thenCompose(GrantList::releaseAsync);
+    }
+
+    private CompletableFuture<?> request(String operation, String name) {
+        return client.request(operation, Map.of("channel", "orders", "lockName", name));
+    }
+
+    private CompletableFuture<?> writeUnder(String name) {
+        return client.request("setChannelMetadata", Map.of("channel", "orders", "lockName", name, "data", ITEMS));
+    }
+
+    private void measure(IntFunction<CompletableFuture<?>> call) {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long startNanos = threads.getCurrentThreadCpuTime();
+        run(MEASURED_CALLS, 2_000, call);
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos))
+                .isLessThan(CPU_TIME_MAX);
+    }
+
     private long run(int perSecond, IntFunction<CompletableFuture<?>> call) {
+        return run(CALLS, perSecond, call);
+    }
+
+    /** Returns how long the batch has taken. */
+    private long run(int calls, int perSecond, IntFunction<CompletableFuture<?>> call) {
         Grant own = node.acquire(client, fencingToken, 10);
         long startMillis = node.loop.nowMillis();
-        for (int i = 0; i < CALLS; i++) {
+        for (int i = 0; i < calls; i++) {
             call.apply(i).thenRun(() -> done++);
         }
-        while (done < CALLS && node.loop.nowMillis() < startMillis + 7_200_000) {
+        while (done < calls && node.loop.nowMillis() < startMillis + 7_200_000) {
             step(perSecond);
         }
-        assertThat(done).isEqualTo(CALLS);
+        assertThat(done).isEqualTo(calls);
         assertThat(own.validFor()).isPositive();
         assertThat(node.spares).isEmpty();
         return node.loop.nowMillis() - startMillis;

@@ -247,6 +247,22 @@ class LockTurnsTest {
     }
 
     @Test
+    void callBehindAClosedList_overtakesIt_whenAnEarlierCallTakesItsOtherLock() {
+        Grant grant = node.acquire(client, 7, 300);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        client.acquireAllAsync("c", List.of("l", "m"), AcquireOptions.EXISTING);
+        grant.releaseAsync();
+        client.acquireAsync("c", "m", AcquireOptions.EXISTING);
+        JsonObject release = node.expect("releaseLock");
+        node.expectNothing();
+
+        node.reply(release, Map.of());
+
+        assertThat(node.expect("acquireLock").getString("lockName")).isEqualTo("l");
+        assertThat(node.expect("acquireLock").getString("lockName")).isEqualTo("m");
+    }
+
+    @Test
     void severalLocks_cancelled_leaveNothingBehind() {
         CompletableFuture<GrantList> both = client.acquireAllAsync("c", List.of("l", "m"), AcquireOptions.EXISTING);
         JsonObject request = node.expect("acquireLock");
