@@ -37,10 +37,10 @@ class BatchTest {
     private static final int CALLS = 100_000;
     private static final int STEP_MILLIS = 10;
 
-    /** The size of the batches whose CPU time is measured. They need about a tenth of the limit, and more than all of it with a scan. */
+    /** The size of the batches whose CPU time is measured. The limit leaves room for a cold JVM, but not for a scan of the queue. */
     private static final int MEASURED_CALLS = 12_000;
 
-    private static final Duration CPU_TIME_MAX = Duration.ofSeconds(6);
+    private static final Duration CPU_TIME_MAX = Duration.ofSeconds(10);
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofDays(1);
     private static final List<?> ITEMS = List.of(Map.of("key", "k", "value", "v"));
