@@ -26,7 +26,7 @@ function mustFollow(later, earlier) {
   if (later.fields.channel !== earlier.fields.channel) return false;
   if (later.op === "removeChannel" || earlier.op === "removeChannel") return true;
   if (usesStorage(earlier) && (usesStorage(later) || /^(release|commit)/.test(later.op))) return true;
-  const passesAcquires = later.op === "getLock" || (later.op === "releaseLock" && later.isManaged);
+  const passesAcquires = later.op === "getLock" || later.isBySdk;
   if (passesAcquires && earlier.op === "acquireLock") return false;
   return namesOf(earlier).some((name) => later.op === "getLock" || namesOf(later).includes(name));
 }
@@ -39,7 +39,7 @@ function randomCall(random) {
   if (op === "acquireLock") Object.assign(fields, random.pick([{}, { retry: true }, { retry: true, timeoutMs: 500 }]));
   if (op === "commitLock" && random.chance(0.5)) fields.storage = [];
   const controller = op === "acquireLock" ? new AbortController() : undefined;
-  return { op, fields, controller, signal: controller?.signal, isManaged: /^(acquire|release)/.test(op) && random.chance(0.5) };
+  return { op, fields, controller, signal: controller?.signal, isBySdk: op === "releaseLock" && random.chance(0.5) };
 }
 
 async function play(random, time) {
@@ -48,7 +48,7 @@ async function play(random, time) {
   const backlog = createBacklog({
     timeoutMs: TIMEOUT_MS,
     isCongested: () => client.isCongested,
-    requestCountOf: (fields) => (namesOf({ fields }).includes(client.crowded) ? Infinity : 0),
+    hasManyRequests: (fields) => namesOf({ fields }).includes(client.crowded),
     owns: isUsed,
     isInUse: isUsed,
     isEnded: () => false,

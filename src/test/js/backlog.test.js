@@ -377,6 +377,74 @@ test(
   }),
 );
 
+test(
+  "triesThatWaitForARelease_leaveItRoom",
+  inMemory(async ({ advance, alice, ownerNow }) => {
+    const locks = alice.locks(DOC.channel);
+    const tryToRead = () => locks.request(DOC.lockName, { mode: "shared", ifAvailable: true }, nothing);
+    const work = () => void watch([...times(BATCH, () => write(alice, DOC)), ...times(BATCH, tryToRead)]);
+    const outcomes = watch([locks.request(DOC.lockName, work)]);
+    for (let i = 0; i < 100; i++) await advance(10);
+    assert.deepEqual([outcomes(), await ownerNow()], [["ok"], ""]);
+  }),
+);
+
+test(
+  "abort_holds_ifAnEarlierListenerBeginsTheCall",
+  inMemory(async (world) => {
+    const controller = new AbortController();
+    controller.signal.addEventListener("abort", () => watch([world.alice.lock.setLock(DOC)]));
+    await stuckBatch(world);
+    const outcomes = watch([world.alice.lock.acquireLock({ ...ONE, retry: true, signal: controller.signal })]);
+    controller.abort("stop");
+    await world.advance(10);
+    assert.deepEqual(outcomes(), ["stop"]);
+  }),
+);
+
+test(
+  "releasesOfOneLock_allSettleInALongOutage_andLeaveNoTimer",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    const outcomes = watch(times(BATCH, () => rtm.lock.releaseLock(DOC)));
+    await world.last.hangUp(4400);
+    await world.time.advance(1000);
+    assert.deepEqual([outcomes(), world.time.firstDue(Infinity)], [[-14002], undefined]);
+  }),
+);
+
+test(
+  "batchOfOneHeldLock_doesNotDelayTheReleaseOfAnother",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    const other = { ...DOC, channel: "other" };
+    const grants = [];
+    for (const lock of [DOC, other]) {
+      grants.push(rtm.lock.acquireLock(lock));
+      await world.last.reply(world.last.expect("acquireLock"), { ...lock, fencingToken: 7, ttl: 10, mode: "exclusive", waitedMs: 0 });
+    }
+    const { signal } = await grants[0];
+    watch(times(BATCH, () => write(rtm, other)));
+    watch(times(BATCH, () => rtm.storage.getChannelMetadata({ channel: "rows" })));
+    watch([rtm.storage.getChannelMetadata({ channel: DOC.channel }), rtm.lock.releaseLock(DOC)]);
+    assert.ok(signal.aborted);
+  }),
+);
+
+test(
+  "waitingReleaseOfALateGrant_sparesTheAcquireThatGetsThatGrant",
+  inMemory(async ({ advance, alice, ownerNow }) => {
+    const controller = new AbortController();
+    watch([alice.lock.acquireLock({ ...ONE, signal: controller.signal })]);
+    controller.abort();
+    watch(times(BATCH, () => alice.lock.setLock(DOC)));
+    const acquired = alice.lock.acquireLock(DOC);
+    const writes = watch(times(4 * BATCH, () => write(alice, { channel: DOC.channel })));
+    while (writes().includes("pending")) await advance(100);
+    assert.deepEqual([(await acquired).signal.aborted, await ownerNow()], [false, "alice"]);
+  }),
+);
+
 const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
 
 /** Each makes its calls with `loop`. */

@@ -65,6 +65,7 @@ const BATCHES = {
   acquireLock_forOneLock: [(rtm) => rtm.lock.acquireLock(ONE)],
   withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
   withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
+  withLock_forListsWithOneCommonLock: [(rtm, i) => rtm.lock.withLock({ ...transfer(i), lockNames: ["bank", `${i}`] }, nothing)],
   waits_thatTimeOut: [(rtm) => rtm.lock.acquireLock({ ...ONE, retry: true, timeoutMs: 300 }).catch(nothing), heldByBob],
   acquireAndRelease_ofOneLock: [(rtm) => Promise.allSettled([rtm.lock.acquireLock(ONE), rtm.lock.releaseLock(DOC)])],
   revokeLock_forOneLock: [(rtm) => rtm.lock.revokeLock({ ...DOC, owner: "nobody" }).catch(nothing), heldByBob],

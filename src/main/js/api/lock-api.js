@@ -93,7 +93,7 @@ export function createLockApi(session) {
     const { signal } = options;
     if (signal?.aborted) return Promise.reject(reasonOf(signal));
     if (how.policy.steals) return beginClaim(options, how);
-    const needs = { op: "acquireLock", fields: options, isManaged: how.policy.isManaged, signal };
+    const needs = { op: "acquireLock", fields: options, signal };
     return backlog.run(needs, (calledAt) => beginClaim(options, how, calledAt));
   }
 

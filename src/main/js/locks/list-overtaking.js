@@ -33,6 +33,7 @@ import { move, reindex } from "./lock-table.js";
  * @property {Claim[]} [awaited] the claims that were in its way when it last reopened
  * @property {boolean} [opensLater] the timer for that is running
  * @property {boolean} [wasVictim] it has cancelled its wait to resolve a deadlock
+ * @property {boolean} [isObstacle] it was found closed, so other claims may be waiting for it to open
  * @property {Queue<Claim>} [twins] while it is queued: the queued lists with the same locks
  */
 
@@ -46,7 +47,7 @@ const isQueuedList = (claim) => isList(claim) && isQueued(claim);
 export const isLaterTwin = (claim) => (claim.overtaking.twins?.find() ?? claim) !== claim;
 
 /** @param {Claim} claim */
-export const isLeadingList = (claim) => isQueuedList(claim) && !isLaterTwin(claim);
+const isLeadingList = (claim) => isQueuedList(claim) && !isLaterTwin(claim);
 
 /** @returns {(claim: Claim) => void} must be called when a claim joins or leaves its queues, or changes its phase */
 export function createTwinFinder() {
@@ -88,6 +89,27 @@ export function firstClosedList({ claims }) {
   const activeArrival = claims.find(isActive)?.arrival ?? Infinity;
   const list = claims.find(isLeadingList, (each) => each.rank > activeArrival || !isOpenList(each));
   return list && !isOpenList(list) ? list : undefined;
+}
+
+/** @param {Claim} claim */
+const isObstacle = (claim) => claim.overtaking.isObstacle;
+
+/** @param {Claim} claim @param {boolean} isNow */
+function setObstacle(claim, isNow) {
+  claim.overtaking.isObstacle = isNow;
+  reindex(claim);
+}
+
+/** Remembers a claim that keeps another from starting, if it is a list. @param {Claim | undefined} claim */
+export function noteObstacle(claim) {
+  if (claim && isQueuedList(claim)) setObstacle(claim, true);
+}
+
+/** Returns and forgets the lists in a lock's queue that have kept others from starting. @param {Lock} lock */
+export function takeObstacles({ claims }) {
+  const lists = claims.list(isObstacle);
+  for (const list of lists) setObstacle(list, false);
+  return lists;
 }
 
 /** Opens a list until the claims that are in its way now have finished. @param {Claim} list */

@@ -63,11 +63,12 @@ import {
 import {
   cancelDeadlockVictim,
   createTwinFinder,
-  isLeadingList,
   isList,
   moveAheadOfLists,
+  noteObstacle,
   reopen,
   scheduleReopening,
+  takeObstacles,
 } from "./list-overtaking.js";
 import {
   clearGrant,
@@ -152,7 +153,7 @@ export function createLockMachine(claimsBeforeRemoval) {
       // This claim may have opened a list to overtaking, so that a claim for another lock of that
       // list can start.
       if (isAsking(claim)) {
-        for (const list of lock.claims.list(isLeadingList)) table.markChanged(list.locks);
+        for (const list of takeObstacles(lock)) table.markChanged(list.locks);
       }
     }
   }
@@ -380,7 +381,9 @@ export function createLockMachine(claimsBeforeRemoval) {
     if (starting) return start(starting);
     const changing = nextToChange(lock);
     if (changing) return beginChange(changing);
-    return cancelDeadlockVictim(lock) ?? scheduleReopening(firstInLine(lock));
+    const first = firstInLine(lock);
+    if (first && isList(first)) [first, blockerOf(first)].forEach(noteObstacle);
+    return cancelDeadlockVictim(lock) ?? scheduleReopening(first);
   }
 
   return {

@@ -7,6 +7,7 @@
 import { FORBIDDEN, codeOf } from "../base/errors.js";
 import { lockRefOf, locksIn } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
+import { isHolding } from "./claim.js";
 import { createCrossings } from "./crossings.js";
 /** @import { Ref } from "../base/internal.js" */
 /** @import { CommitOptions, LockRef, ReleaseOptions, Reply, RtmError } from "../rtm-locks.js" */
@@ -119,7 +120,6 @@ export function createReleaseRequests(parts, machine, loop) {
   }
 
   return {
-    releaseOne,
     crosses: crossings.crosses,
     isHandingOver: crossings.isHandingOver,
 
@@ -132,9 +132,11 @@ export function createReleaseRequests(parts, machine, loop) {
      * @param {LockRef & Ref} fields
      */
     releaseUnwanted(fields) {
-      const needs = { op: "releaseLock", fields, isManaged: true };
+      const needs = { op: "releaseLock", fields, isBySdk: true };
       if (!backlog.holdsBack(needs)) return releaseOne(fields);
-      return loop.inFlight(fields, () => backlog.run(needs, () => releaseOne(fields)));
+      // An `acquireLock` that has begun meanwhile may have got this very grant.
+      const release = async () => machine.hasClaim(fields, isHolding) || releaseOne(fields);
+      return loop.inFlight(fields, () => backlog.run(needs, release));
     },
 
     /**

@@ -3,8 +3,7 @@
  * Keeps a large batch of calls from blocking the client. Beginning a call takes far longer than checking its arguments, and gets slower
  * with every unanswered request for its lock. So only a limited number of calls are under way, and the others wait here.
  *
- * Each kind of call has a *lane* of its own, so that a batch delays only calls of its kind. Calls for a lock that the session has or wants
- * have two lanes, so that those which need not follow any other call never wait for an answer to one.
+ * Calls wait in *lanes*, so that a batch delays only calls of its kind.
  *
  * | a call | what happens | it is then |
  * | --- | --- | --- |
@@ -31,8 +30,6 @@ import { createWaitingCalls, isAcquire } from "./waiting-calls.js";
 
 /** How many calls of one lane can be under way. */
 const UNDER_WAY_MAX = 1000;
-/** How many requests for one lock can be without a reply. It is enough to fill a send window. */
-const LOCK_REQUESTS_MAX = 300;
 /** How many waiting calls are handled without a pause. */
 const SLICE = 250;
 /** Each frame from the service begins this many calls too, because browsers delay the timers of hidden pages. */
@@ -68,15 +65,18 @@ const mayQueue = (needs) => isAcquire(needs) && !!needs.fields.retry;
  * @param {object} client
  * @param {number} client.timeoutMs the time limit of a call that does not queue for a lock
  * @param {() => boolean} client.isCongested whether many acquires are waiting to be sent
- * @param {(fields: Fields) => number} client.requestCountOf how many requests for the locks have no reply
+ * @param {(fields: Fields) => boolean} client.hasManyRequests whether many requests for one of the locks have no reply
  * @param {(fields: Fields) => boolean} client.owns whether the session has the lock
  * @param {(fields: Fields) => boolean} client.isInUse whether the session has or wants one of the locks
  * @param {() => boolean} client.isEnded whether it refuses calls until the next login
  */
-export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, isInUse, isEnded }) {
-  /** In the order of their priority. */
-  const lanes = Array.from({ length: 7 }, newLane);
-  const [usedLocks, usedLocksInTurn, timedWaits, tries, storage, others, patientWaits] = lanes;
+export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, isInUse, isEnded }) {
+  /** For the calls that concern a lock which the session has or wants, and that follow no waiting call. */
+  const prompt = newLane();
+  /** For the other calls that concern such a lock, by its key. @type {Map<string, Lane>} */
+  const lanesOfLocks = new Map();
+  const [timedWaits, tries, storage, others, patientWaits] = Array.from({ length: 5 }, newLane);
+  const lanesByPriority = () => [prompt, ...lanesOfLocks.values(), timedWaits, tries, storage, others, patientWaits];
   const calls = createWaitingCalls();
   /** @type {Map<Call, Waiter>} */
   const waiters = new Map();
@@ -87,13 +87,20 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
   let timerMs = Infinity;
 
   /** @param {Call} call */
-  const isCrowded = (call) => (call.lockKeys.length > 0 || isRemoval(call)) && requestCountOf(call.fields) >= LOCK_REQUESTS_MAX;
+  const isCrowded = (call) => (call.lockKeys.length > 0 || isRemoval(call)) && hasManyRequests(call.fields);
+
+  /** @param {string} key */
+  function laneOfLock(key) {
+    const lane = lanesOfLocks.get(key) ?? newLane();
+    lanesOfLocks.set(key, lane);
+    return lane;
+  }
 
   /** @param {Call} call */
   function laneOf(call) {
     const mayConcernWait = isAcquire(call) || freesLock(call) || call.op === "askForLock";
     const continuesUse = mayConcernWait ? isInUse(call.fields) : owns(call.fields);
-    if (continuesUse) return calls.firstBefore(call) || isCrowded(call) ? usedLocksInTurn : usedLocks;
+    if (continuesUse) return calls.firstBefore(call) || isCrowded(call) ? laneOfLock(call.lockKeys[0]) : prompt;
     if (mayQueue(call)) return call.fields.timeoutMs ? timedWaits : patientWaits;
     if (isAcquire(call)) return tries;
     return isStorageCall(call) ? storage : others;
@@ -113,17 +120,20 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
   }
 
   /**
-   * Counts a call until it has an outcome. A call that must not keep others waiting for so long counts only until the app's loop ends.
+   * Counts a call until it has an outcome, or only until the app's loop ends if that could keep others waiting for too long. An acquire
+   * may wait for hours, or for a release that is in the lane of its lock.
    * @param {Lane} lane @param {Call} call @param {Promise<unknown>} outcome
    */
   function count(lane, call, outcome) {
+    const isInLaneOfKind = [tries, storage, others].includes(lane);
+    const mayBlock = lane === prompt || (isAcquire(call) && (mayQueue(call) || !isInLaneOfKind));
     const makeRoom = () => {
       lane.underWay--;
       const wasFull = lane.underWay === UNDER_WAY_MAX - 1;
       if (wasFull) wakeIn(0);
     };
     lane.underWay++;
-    (mayQueue(call) || lane === usedLocks ? Promise.resolve() : outcome).then(makeRoom, makeRoom);
+    (mayBlock ? Promise.resolve() : outcome).then(makeRoom, makeRoom);
   }
 
   /** @param {Call} call one that is waiting */
@@ -143,6 +153,8 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
   function begin(call, lane) {
     const { start, resolve, reject } = remove(call);
     try {
+      // The app's own abort listener may have run before ours.
+      if (call.signal?.aborted) throw reasonOf(call.signal);
       const outcome = start();
       count(lane, call, outcome);
       resolve(outcome);
@@ -151,10 +163,10 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
     }
   }
 
-  /** Begins a call, and those that it must follow, without a pause. @param {Call} call */
+  /** Begins a call, and those that it must follow, without a pause and outside all lanes. @param {Call} call */
   function force(call) {
-    const path = [call];
-    for (let next = calls.nextOn(path); next; next = calls.nextOn(path)) begin(next, others);
+    const lane = { ...newLane(), path: [call] };
+    for (let next = calls.nextOn(lane.path); next; next = calls.nextOn(lane.path)) begin(next, lane);
   }
 
   /** @param {Lane} lane @param {number} countMax @returns {number} how many calls have begun */
@@ -172,7 +184,8 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
   /** @param {number} countMax how many calls to handle at most */
   function work(countMax) {
     let left = countMax;
-    for (const lane of lanes) left -= advance(lane, left);
+    for (const lane of lanesByPriority()) left -= advance(lane, left);
+    for (const [key, lane] of lanesOfLocks) if (!lane.calls.size && !lane.underWay) lanesOfLocks.delete(key);
     for (const call of overdue.list(undefined, (_, index) => index < left)) {
       remove(call).reject(refusal(call.op, UNAVAILABLE, "not sent in time, because of the earlier calls of this client"));
     }
@@ -195,7 +208,8 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
   function stop() {
     clearTimeout(timer);
     timerMs = Infinity;
-    for (const lane of lanes) lane.path = [];
+    lanesOfLocks.clear();
+    for (const lane of lanesByPriority()) lane.path = [];
   }
 
   /** @param {Call} call */
@@ -259,9 +273,9 @@ export function createBacklog({ timeoutMs, isCongested, requestCountOf, owns, is
     /** The options of the acquires that are waiting for locks of a channel. @param {Fields} channel */
     acquiresIn: (channel) => calls.acquiresOf(channel).map(({ fields }) => fields),
 
-    /** Rejects the calls that would ask again for this lock, or for any lock of a channel. @param {Fields} ref @param {unknown} error */
+    /** Rejects the acquires of a lock, or of all locks of a channel. @param {Fields} ref @param {unknown} error */
     dismiss(ref, error) {
-      for (const call of calls.acquiresOf(ref)) if (call.isManaged) remove(call).reject(error);
+      for (const call of calls.acquiresOf(ref)) remove(call).reject(error);
     },
 
     /** Rejects the calls. Those that free a lock stay, unless the session is over. @param {(op: string) => unknown} errorOf */

@@ -22,7 +22,7 @@ import { isRemoval, isStorageCall } from "../transport/lock-order.js";
  * @property {string} op
  * @property {Fields} fields
  * @property {AbortSignal} [signal]
- * @property {boolean} [isManaged] the SDK acquires and releases this lock for the app, as in `withLock`
+ * @property {boolean} [isBySdk] it is a release that the app has not called for
  *
  * @typedef {Needs & { serial: number, channelKey: string, lockKeys: string[] }} Call
  * @typedef {import("../base/queue.js").Kind<Call>} Kind
@@ -58,7 +58,7 @@ export function createWaitingCalls() {
   function firstBefore(call) {
     const channel = byChannel.get(call.channelKey);
     if (!channel) return undefined;
-    const awaitedOfLock = call.isManaged && !isAcquire(call) ? isChange : isAny;
+    const awaitedOfLock = call.isBySdk ? isChange : isAny;
     const ofLocks = call.lockKeys.map((key) => byLock.get(key)?.find(awaitedOfLock));
     const ofChannel = awaitedInChannel(call).map((kind) => channel.find(kind));
     return [...ofLocks, ...ofChannel].find((other) => other && other.serial < call.serial);
@@ -71,9 +71,9 @@ export function createWaitingCalls() {
     firstBefore,
 
     /** A call that comes after all others. It waits only once it is added. @param {Needs} needs @returns {Call} */
-    create({ op, fields, signal, isManaged }) {
+    create({ op, fields, signal, isBySdk }) {
       const lockKeys = namesLocks(fields) ? keysOf(fields) : [];
-      return { op, fields, signal, isManaged, serial: ++lastSerial, channelKey: channelKeyOf(fields), lockKeys };
+      return { op, fields, signal, isBySdk, serial: ++lastSerial, channelKey: channelKeyOf(fields), lockKeys };
     },
 
     /** @param {Call} call */

@@ -50,6 +50,8 @@ const ROUND_TRIP_MS_MAX = 1000;
 const RENEWAL_MS_MAX = 10_000;
 /** After the timeout of a wait, the service has this long, plus two round trips, to report it or to grant a free lock. */
 const LAST_REPLY_MS = 1000;
+/** With this many requests for one lock, further calls wait in the backlog. They are enough to fill a send window. */
+const CROWD_MIN = 300;
 
 /** @typedef {import("../base/queue.js").Kind<Request>} Kind */
 
@@ -59,6 +61,8 @@ const kindsByOp = {};
 const ofOp = (op) => (kindsByOp[op] ??= (request) => request.op === op);
 /** @type {Kind} */
 const isSentAcquire = ({ op, sends, sentAt }) => op === "acquireLock" && (sends > 0 || sentAt !== undefined);
+/** @type {Kind} */
+const hasCaller = ({ isAbandoned }) => !isAbandoned;
 /** @type {Kind} */
 const hasAcquireId = ({ fields }) => fields.acquireId;
 
@@ -142,6 +146,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
     ofKind(ref, ofOp(op)).filter(({ fields }) => overlap(fields, ref));
   const sentAcquiresOf = (/** @type {Fields} */ ref) => ofKind(ref, isSentAcquire);
+
+  /** @param {string} key */
+  const isCrowded = (key) => {
+    const queue = byLock.get(key);
+    return !!queue && queue.size >= CROWD_MIN && queue.list(hasCaller).length >= CROWD_MIN;
+  };
 
   /** @param {Request} request @param {{ sends: number, sentAt?: number }} attempts */
   const setAttempts = (request, attempts) => {
@@ -383,6 +393,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     const waitsBefore = (/** @type {Request} */ each) => each.id < request.id && each.sends && !each.isAbandoned && each.fields.retry;
     if (mayBeGranted && !sentAcquiresOf(fields).some(waitsBefore)) cancel(fields, request.id);
     request.isAbandoned = true;
+    clearTimeout(request.deadline);
+    for (const key of keysOf(fields)) byLock.get(key)?.update(request);
     if (sends) pacing.remove(request);
     const errorCode = mustArrive || sends ? OUTCOME_UNKNOWN[0] : UNAVAILABLE;
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
@@ -425,8 +437,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     isCongested: pacing.isCongested,
     /** Whether a request for the lock is pending. @param {Fields} lock @param {string} [op] */
     has: (lock, op) => !!byLock.get(keyOf(lock))?.find(op ? ofOp(op) : undefined),
-    /** How many requests are pending for the busiest of these locks. @param {Fields} ref */
-    countOf: (ref) => Math.max(...keysOf(ref).map((key) => byLock.get(key)?.size ?? 0)),
+    /** Whether callers are waiting for many requests for one of these locks or, without locks, for the channel. @param {Fields} ref */
+    hasMany: (ref) => keysOf(ref).some(isCrowded),
     start,
     transmit,
     transmitWith,
