@@ -3,10 +3,10 @@ package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
 import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,10 +37,10 @@ class BatchTest {
     private static final int CALLS = 100_000;
     private static final int STEP_MILLIS = 10;
 
-    /** The size of the batches whose CPU time is measured. The limit leaves room for a cold JVM, but not for a scan of the queue. */
+    /** The size of the batches whose work is measured, by the memory that they allocate. A scan of the queue would exceed the limit. */
     private static final int MEASURED_CALLS = 12_000;
 
-    private static final Duration CPU_TIME_MAX = Duration.ofSeconds(10);
+    private static final long BYTES_PER_CALL_MAX = 120_000;
 
     private static final Duration REQUEST_TIMEOUT = Duration.ofDays(1);
     private static final List<?> ITEMS = List.of(Map.of("key", "k", "value", "v"));
@@ -226,11 +226,11 @@ class BatchTest {
     }
 
     private void measure(IntFunction<CompletableFuture<?>> call) {
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long startNanos = threads.getCurrentThreadCpuTime();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long bytesBefore = threads.getCurrentThreadAllocatedBytes();
         run(MEASURED_CALLS, 2_000, call);
-        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos))
-                .isLessThan(CPU_TIME_MAX);
+        long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
+        assertThat(bytes / MEASURED_CALLS).isLessThan(BYTES_PER_CALL_MAX);
     }
 
     private long run(int perSecond, IntFunction<CompletableFuture<?>> call) {
