@@ -250,32 +250,36 @@ final class LockOrder {
         NavigableSet<Place> listings = queue(read.channel(), Kind.LISTINGS);
         boolean isListing = read.operation().equals("getLock");
         boolean followsListing = isListing && !listings.isEmpty();
-        List<LockRef> toBeFreed;
+        Stream<LockRef> candidates = read.locks().stream();
         if (isListing) {
-            NavigableSet<Place> freeing = queue(read.channel(), Kind.FREEING);
-            toBeFreed = (followsListing ? freeing.tailSet(listings.last()) : freeing)
-                    .stream()
-                            .filter(LockOrder::isUnsent)
-                            .flatMap(place -> place.locks.stream())
-                            .distinct()
-                            .toList();
-        } else {
-            toBeFreed = read.locks().stream()
-                    .filter(lock -> queue(lock, Kind.FREEING).stream().anyMatch(LockOrder::isUnsent))
-                    .toList();
+            Set<Place> earlier = followsListing
+                    ? queue(read.channel(), Kind.ALL).tailSet(listings.last(), false)
+                    : queue(read.channel(), Kind.FREEING);
+            candidates = earlier.stream().flatMap(place -> place.locks.stream()).distinct();
         }
+        List<LockRef> toBeFreed = candidates.filter(this::isToBeFreed).toList();
         if (followsListing || !toBeFreed.isEmpty()) {
             join(new Place(read, toBeFreed));
         }
     }
 
-    private static boolean isUnsent(Place place) {
-        return place.isPostponed && !place.wasRefused;
+    /** Whether a request that frees the lock has not left yet. */
+    private boolean isToBeFreed(LockRef lock) {
+        return queue(lock, Kind.FREEING).stream().anyMatch(place -> place.isPostponed && !place.wasRefused);
+    }
+
+    /** A {@code getLock} behind another one is not in the queues of all its locks, so it joins them when a later request has to find it. */
+    private void putLatestListingBefore(Place place) {
+        NavigableSet<Place> listings = queue(place.channel, Kind.LISTINGS);
+        if (!listings.isEmpty()) {
+            place.locks.stream().filter(this::isToBeFreed).forEach(lock -> join(listings.last(), lock, Kind.ALL));
+        }
     }
 
     private void join(Place place) {
         Request request = place.request;
         places.put(request, place);
+        putLatestListingBefore(place);
         Stream.concat(Stream.of(place.channel), place.locks.stream()).forEach(subject -> {
             join(place, subject, Kind.ALL);
             if (place.isAcquire()) {

@@ -379,6 +379,22 @@ class LockOrderTest {
         List.of("releaseLock", "setLock", "getLock", "setLock").forEach(node::expect);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"getLock setLock setLock getLock", "getLock getLock getLock setLock"})
+    void severalGetLocks_keepTheirPlacesBehindAHeldBackRelease(String calls) {
+        List<String> operations = List.of(calls.split(" ", -1));
+        Grant grant = node.acquire(client, 7, 300);
+        write("c");
+        grant.releaseAsync();
+        operations.forEach(
+                operation -> client.request(operation, operation.equals("getLock") ? Map.of("channel", "c") : LOCK));
+
+        node.reply(node.expect("setChannelMetadata"), Map.of());
+
+        node.expect("releaseLock");
+        operations.forEach(node::expect);
+    }
+
     @Test
     void commitToTheStorage_waitsForARefusedWrite() {
         Grant grant = node.acquire(client, 7, 300);
