@@ -49,6 +49,7 @@ final class SessionLocks {
 
     // Indexes of the locks, so that the cost of a frame does not grow with the calls that are waiting.
     private final Set<LockTurns> granted = new LinkedHashSet<>();
+    private final Map<LockRef, Set<LockTurns>> grantedByChannel = new HashMap<>();
     private final Map<LockRef, Set<LockTurns>> locksByChannel = new HashMap<>();
 
     /** When this client replied to each heartbeat of the connection, by its number. */
@@ -191,10 +192,15 @@ final class SessionLocks {
     }
 
     void setGranted(LockTurns lock, boolean isGranted) {
+        LockRef channel = lock.lock().ofChannel();
         if (isGranted) {
             granted.add(lock);
+            grantedByChannel
+                    .computeIfAbsent(channel, any -> new LinkedHashSet<>())
+                    .add(lock);
         } else {
             granted.remove(lock);
+            grantedByChannel.computeIfPresent(channel, (key, all) -> all.remove(lock) && all.isEmpty() ? null : all);
         }
     }
 
@@ -218,7 +224,7 @@ final class SessionLocks {
 
     /** The locks of the channel that the service has granted to this client. */
     Stream<LockTurns> grantedIn(LockRef channel) {
-        return granted.stream().filter(each -> each.lock().ofChannel().equals(channel));
+        return grantedByChannel.getOrDefault(channel, Set.of()).stream();
     }
 
     /** Whether this client has a lock or waits for one. */

@@ -143,6 +143,16 @@ class BatchTest {
     }
 
     @Test
+    void writes_costTheSameForEach_whileLocksAreHeldInOtherChannels() {
+        for (int i = 0; i < 2 * MEASURED_CALLS; i++) {
+            client.acquireAsync("document" + i, "l", AcquireOptions.CREATE);
+            node.grant(node.expect("acquireLock"), ++fencingToken, 300);
+        }
+
+        measure(i -> writeUnder("order"));
+    }
+
+    @Test
     void readsBetweenRemovals_costTheSameForEach() {
         measure(i ->
                 i % 2 == 0 ? request("removeLock", "a" + i) : client.request("getLock", Map.of("channel", "orders")));
