@@ -211,6 +211,10 @@ final class LockOrder {
     private final Supplier<CompletableFuture<?>> ping;
     private final Map<Request, Place> places = new HashMap<>();
     private final Map<Key, NavigableSet<Place>> queues = new HashMap<>();
+
+    /** The requests that are about to be checked again. */
+    private final NavigableSet<Place> due = new TreeSet<>(BY_AGE);
+
     private long lastNumber;
 
     /**
@@ -506,7 +510,6 @@ final class LockOrder {
 
     /** Lets the requests that have only waited for this one try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
-        List<Place> due = new ArrayList<>();
         for (Place later : place.followers) {
             if (later.awaited.remove(place) && later.awaited.isEmpty()) {
                 due.add(later);
@@ -514,9 +517,16 @@ final class LockOrder {
         }
         place.followers.clear();
         if (!due.isEmpty()) {
-            due.sort(BY_AGE);
-            loop.execute(() ->
-                    due.stream().filter(later -> later.isHeldBack).forEach(later -> transmit.accept(later.request)));
+            loop.execute(this::transmitDue);
+        }
+    }
+
+    /** Follows each chain within one task, so that neither a release nor the logout gets between its requests. */
+    private void transmitDue() {
+        for (Place place = due.pollFirst(); place != null; place = due.pollFirst()) {
+            if (place.isHeldBack) {
+                transmit.accept(place.request);
+            }
         }
     }
 

@@ -230,6 +230,19 @@ class LockOrderTest {
     }
 
     @Test
+    void requestsBehindARevocation_allLeaveBeforeTheReleaseAndTheLogout() {
+        node.acquire(client, 7, 300);
+        client.request("revokeLock", LOCK);
+        client.request("askForLock", LOCK);
+        client.request("askForLock", LOCK);
+        client.closeAsync();
+
+        node.reply(node.expect("revokeLock"), Map.of());
+
+        List.of("askForLock", "askForLock", "releaseLock", "logout").forEach(node::expect);
+    }
+
+    @Test
     void heldBackCommit_isNotOvertakenByReadsOrWrites() {
         Grant grant = node.acquire(client, 7, 300);
         List<Map<String, String>> data = List.of(Map.of("key", "k", "value", "second"));
