@@ -276,7 +276,7 @@ final class LockOrder {
     private void putLatestListingBefore(Place place) {
         NavigableSet<Place> listings = queue(place.channel, Kind.LISTINGS);
         if (!listings.isEmpty()) {
-            place.locks.stream().filter(this::isToBeFreed).forEach(lock -> join(listings.last(), lock, Kind.ALL));
+            place.locks.stream().filter(this::isToBeFreed).forEach(lock -> enqueue(listings.last(), lock, Kind.ALL));
         }
     }
 
@@ -285,21 +285,21 @@ final class LockOrder {
         places.put(request, place);
         putLatestListingBefore(place);
         Stream.concat(Stream.of(place.channel), place.locks.stream()).forEach(subject -> {
-            join(place, subject, Kind.ALL);
+            enqueue(place, subject, Kind.ALL);
             if (place.isAcquire()) {
-                join(place, subject, Kind.ACQUIRES);
+                enqueue(place, subject, Kind.ACQUIRES);
             }
             if (FREEING.contains(request.operation())) {
-                join(place, subject, Kind.FREEING);
+                enqueue(place, subject, Kind.FREEING);
             }
         });
         if (place.concernsOwnership()) {
-            place.locks.forEach(lock -> join(place, lock, Kind.OWNERSHIP));
+            place.locks.forEach(lock -> enqueue(place, lock, Kind.OWNERSHIP));
         }
         if (place.isStorageCall()) {
-            join(place, place.channel, Kind.STORAGE_CALLS);
+            enqueue(place, place.channel, Kind.STORAGE_CALLS);
         }
-        sharedKindOf(request).ifPresent(kind -> join(place, place.channel, kind));
+        sharedKindOf(request).ifPresent(kind -> enqueue(place, place.channel, kind));
     }
 
     /** The queue of its channel in which a request takes turns with its like, whichever locks they name. */
@@ -312,7 +312,7 @@ final class LockOrder {
                 : request.storageChannel().map(channel -> Kind.STORAGE);
     }
 
-    private void join(Place place, LockRef subject, Kind kind) {
+    private void enqueue(Place place, LockRef subject, Kind kind) {
         Key key = new Key(subject, kind);
         if (queues.computeIfAbsent(key, any -> new TreeSet<>(BY_AGE)).add(place)) {
             place.keys.add(key);
@@ -333,7 +333,10 @@ final class LockOrder {
         resumeAfter(place);
     }
 
-    /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. */
+    /**
+     * Decides whether a request that is due has to wait for earlier ones, and if so, makes it follow them. If not, the caller sends it. The
+     * search stops at a request that is held back itself, because it is repeated when that one has moved on.
+     */
     boolean holdsBack(Request request) {
         Place place = places.get(request);
         if (place == null) {
@@ -438,7 +441,7 @@ final class LockOrder {
         if (place == null) {
             return;
         }
-        join(place, place.channel, Kind.SENT);
+        enqueue(place, place.channel, Kind.SENT);
         if (place.needsPing) {
             pingBehind(place);
         }

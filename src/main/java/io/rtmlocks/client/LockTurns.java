@@ -120,7 +120,7 @@ final class LockTurns {
         next = call;
     }
 
-    /** Finds the calls for the lock that have been made by now, later on. That spares each removal in a batch a copy of the queue. */
+    /** Returns a way to find later which of the present calls are left. Copying the queue would make a batch of removals slow. */
     Supplier<Stream<AcquireCall>> callsSoFar() {
         long lastArrival = locks.turnOrder().lastArrival();
         // These may get a new arrival number, if they yield in a deadlock.

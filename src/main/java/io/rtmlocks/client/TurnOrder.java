@@ -30,7 +30,7 @@ final class TurnOrder {
     static final class Place {
         private long arrival;
 
-        /** Orders the queues. It is the arrival number, unless the call has been moved to the front. */
+        /** Orders the queues. It is the arrival number, which is negated to move the call to the front. */
         private long rank;
 
         /**
@@ -78,6 +78,7 @@ final class TurnOrder {
         call.place().arrival = ++arrivals;
         call.place().rank = arrivals;
         call.turns().forEach(lock -> lock.queue().add(call));
+        // An open list can neither start nor keep another call from starting.
         if (!isOpenList(call)) {
             onChange(call.turns());
         }
