@@ -51,6 +51,7 @@ async function play(random, time) {
     hasManyRequests: (fields) => namesOf({ fields }).includes(client.crowded),
     owns: isUsed,
     isInUse: isUsed,
+    isInStep: () => false,
     isEnded: () => false,
   });
   for (const op of ["acquireLock", "setLock", "setChannelMetadata"]) {

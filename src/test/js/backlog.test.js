@@ -445,6 +445,21 @@ test(
   }),
 );
 
+test(
+  "guardedWrite_followsItsAcquire_ifTheReleaseOfWithLockBeginsBoth",
+  inMemory(async ({ advance, alice }) => {
+    const other = { ...DOC, lockName: "other" };
+    let outcomes;
+    await alice.lock.withLock(ONE, () => {
+      watch(times(1001, () => write(alice, { channel: DOC.channel })));
+      watch(times(1000, (i) => alice.lock.acquireLock(row(i))));
+      outcomes = watch([alice.lock.acquireLock({ ...other, create: true }), write(alice, other)]);
+    });
+    while (outcomes().includes("pending")) await advance(100);
+    assert.deepEqual(outcomes(), ["ok"]);
+  }),
+);
+
 const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
 
 /** Each makes its calls with `loop`. */

@@ -300,6 +300,18 @@ test("reader_thatCameLater_doesNotShareTheTimeoutOfAnEqualOne", inMemory(async (
   assert.deepEqual([await first, await second], ["TIMEOUT", "read"]);
 }));
 
+test("taskBehindAClosedList_starts_asSoonAsAnEarlierTaskOpensIt", inMemory(async ({ advance, alice }) => {
+  const [a, b] = ["a", "b"].map((lockName) => ({ ...LOCK, lockName }));
+  const order = [];
+  let overtaker;
+  const overtake = () => (overtaker = alice.lock.withLock(b, () => order.push("b")));
+  alice.lock.withLock(a, ({ signal }) => signal.addEventListener("abort", overtake));
+  alice.lock.withLock(a, () => overtaker);
+  alice.lock.withLock({ ...LOCK, lockName: undefined, lockNames: ["a", "b"] }, () => order.push("list"));
+  await advance(100);
+  assert.deepEqual(order, ["b", "list"]);
+}));
+
 test("taskThatDoesNotWait_andHasOvertakenAList_keepsItsTurn_whenTheListCloses", inMemory(async ({ service, advance, alice }) => {
   const log = [];
   const other = { ...LOCK, lockName: "8" };

@@ -126,6 +126,7 @@ export function createClaims(parts) {
   return {
     machine,
     ...releases,
+    isInStep: loop.isRunning,
     timeLeftMs: timers.timeLeftMs,
 
     // Calls of the app

@@ -56,7 +56,7 @@ export function createStepLoop(machine, perform) {
     }
   }
 
-  return { run, input, inFlight };
+  return { run, input, inFlight, isRunning: () => isRunning };
 }
 
 /** @typedef {ReturnType<typeof createStepLoop>} StepLoop */

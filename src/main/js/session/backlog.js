@@ -68,9 +68,10 @@ const mayQueue = (needs) => isAcquire(needs) && !!needs.fields.retry;
  * @param {(fields: Fields) => boolean} client.hasManyRequests whether many requests for one of the locks have no reply
  * @param {(fields: Fields) => boolean} client.owns whether the session has the lock
  * @param {(fields: Fields) => boolean} client.isInUse whether the session has or wants one of the locks
+ * @param {() => boolean} client.isInStep whether an acquire that began now would be sent only after the current step
  * @param {() => boolean} client.isEnded whether it refuses calls until the next login
  */
-export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, isInUse, isEnded }) {
+export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, isInUse, isInStep, isEnded }) {
   /** For the calls that concern a lock which the session has or wants, and that follow no waiting call. */
   const prompt = newLane();
   /** For the other calls that concern such a lock, by its key. @type {Map<string, Lane>} */
@@ -249,7 +250,7 @@ export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, i
         });
         calls.add(call);
         lane.calls.add(call);
-        if (isFirst) advance(lane, SLICE);
+        if (isFirst && !isInStep()) advance(lane, SLICE);
         wakeIn(0);
       });
     },

@@ -144,6 +144,7 @@ export function createSession(options, emit) {
   const backlog = createBacklog({
     timeoutMs: requestTimeoutMs,
     isCongested: requests.isCongested,
+    isInStep: () => claims.isInStep(),
     hasManyRequests: requests.hasMany,
     owns: (fields) => !!claims.machine.tokenOf(/** @type {Ref} */ (fields)),
     isInUse: (fields) => (fields.lockNames ? locksIn(fields).some(isInUse) : isInUse(/** @type {LockRef} */ (fields))),

@@ -40,7 +40,8 @@ export function createSendWindow(transmit, sendPing) {
       transmit(request);
     }
     if (!backlog.size || isWaking) return;
-    const needsTimer = now() < pausedUntil || [...admitted].some(({ fields }) => fields.retry);
+    // If the window has room, it is paused. If not, a reply makes room, unless its acquires are queued.
+    const needsTimer = admitted.size < REQUESTS_MAX || [...admitted].some(({ fields }) => fields.retry);
     if (!needsTimer) return;
     isWaking = true;
     startTimer(wake, Math.max(PING_AFTER_MS, pausedUntil - now()));
