@@ -17,23 +17,23 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Fixed, so that equal sources give an equal jar. -->
     <project.build.outputTimestamp>1980-01-01T00:00:02Z</project.build.outputTimestamp>
 
     <!-- Versions that are needed more than once, here or in src/main/poms. -->
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <spring.version>7.1.1</spring.version>
     <spring.integration.version>7.2.1</spring.integration.version>
     <spring6.version>6.2.19</spring6.version>
     <spring6.integration.version>6.5.10</spring6.integration.version>
-    <shedlock.version>7.10.1</shedlock.version>
-    <!-- The mouse of 1.64 gets no pointer capture in Chromium, which HookExamplesTest needs. -->
-    <playwright.version>1.62.0</playwright.version>
+    <shedlock.version>7.12.0</shedlock.version>
+    <!-- Its bundle also has the Node.js of the build, which must be the one that package.json requires. -->
+    <playwright.version>1.66.1</playwright.version>
     <react.version>19.3.0</react.version>
-    <surefire.version>3.6.1</surefire.version>
+    <surefire.version>3.7.0</surefire.version>
 
     <!-- The Node.js that bundles the SDK and runs its tests. To use an installed one, pass -Dnode=/path/to/node. -->
     <node>${project.basedir}/target/node/node</node>
@@ -95,7 +95,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Netty and Jackson stay on the minor versions that Vert.x is built with. -->
+      <!-- Netty stays on the minor version that Vert.x is built with. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -119,7 +119,7 @@
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web</artifactId>
-        <version>5.2.3</version>
+        <version>5.2.4</version>
       </dependency>
       <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/contributing.md. -->
       <dependency>
@@ -136,7 +136,7 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <exclusions>
-        <!-- Added when a newer JDK runs the build, but the jar must be the same on every JDK. -->
+        <!-- Vert.x would bring Jackson 3 too, but the service needs only one JSON library. -->
         <exclusion>
           <groupId>tools.jackson.core</groupId>
           <artifactId>*</artifactId>
@@ -239,7 +239,7 @@
     <dependency>
       <groupId>com.nimbusds</groupId>
       <artifactId>nimbus-jose-jwt</artifactId>
-      <version>10.11.1</version>
+      <version>10.11.2</version>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -291,14 +291,14 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8.7,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
                 <dependencyConvergence/>
                 <banDynamicVersions/>
                 <bannedDependencies>
@@ -351,7 +351,7 @@
           <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>diff</artifactId>
-            <version>5.1.0</version>
+            <version>8.0.4</version>
           </dependency>
           <dependency>
             <groupId>org.webjars.npm</groupId>
@@ -361,7 +361,7 @@
           <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>js-yaml</artifactId>
-            <version>4.3.1</version>
+            <version>4.3.3</version>
             <exclusions>
               <exclusion>
                 <groupId>*</groupId>
@@ -550,7 +550,7 @@
               <include>src/*/java/**/*.java</include>
               <include>src/*/integrations/**/*.java</include>
             </includes>
-            <palantirJavaFormat><version>2.101.0</version></palantirJavaFormat>
+            <palantirJavaFormat><version>2.103.0</version></palantirJavaFormat>
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>
@@ -846,11 +846,10 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <annotationProcessorPaths>
-                <!-- The last version that runs on Java 17. -->
                 <path>
                   <groupId>com.google.errorprone</groupId>
                   <artifactId>error_prone_core</artifactId>
-                  <version>2.42.0</version>
+                  <version>2.54.0</version>
                 </path>
                 <path>
                   <groupId>com.uber.nullaway</groupId>
@@ -873,11 +872,10 @@
             <artifactId>maven-checkstyle-plugin</artifactId>
             <version>3.6.0</version>
             <dependencies>
-              <!-- The last version that runs on Java 17. -->
               <dependency>
                 <groupId>com.puppycrawl.tools</groupId>
                 <artifactId>checkstyle</artifactId>
-                <version>12.3.1</version>
+                <version>14.6.0</version>
               </dependency>
             </dependencies>
             <configuration>
@@ -1106,7 +1104,7 @@
         <dependency>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp</artifactId>
-          <version>0.27.0</version>
+          <version>1.1.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
@@ -1143,7 +1141,7 @@
         <dependency>
           <groupId>org.webjars.npm</groupId>
           <artifactId>htmx.org</artifactId>
-          <version>2.0.10</version>
+          <version>2.0.11</version>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -1173,7 +1171,7 @@
         <dependency>
           <groupId>org.webjars.npm</groupId>
           <artifactId>vue</artifactId>
-          <version>3.5.26</version>
+          <version>3.5.48</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>

@@ -172,8 +172,8 @@ const readOfDiff = (/** @type {string} */ path) => readFileSync(join(DIFF, path)
 if (JSON.parse(readOfDiff("package.json")).version !== devDependencies.diff) {
   throw new Error(`package.json asks for diff ${devDependencies.diff}. pom.xml must supply the same.`);
 }
-writeFileSync(join(moduleSources, "diff.mjs"), readOfDiff("lib/index.mjs"));
+cpSync(join(DIFF, "libesm"), join(moduleSources, "diff"), { recursive: true });
 const diffLicence = `--banner:js=/*! jsdiff\n${readOfDiff("LICENSE")}*/`;
-bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./diff.mjs";');
+bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./diff/diff/array.js";');
 write("dist/diff.min.d.mts", `${LICENCE}export function diffArrays(before: string[], after: string[], options: { maxEditLength: number }):
   { value: string[]; added?: boolean; removed?: boolean }[] | undefined;\n`);

@@ -35,7 +35,7 @@
     <delete dir="${sdk.served}"/>
     <unzip dest="target/node/diff">
       <restrict><path refid="maven.plugin.classpath"/><name regex="npm.diff"/></restrict>
-      <patternset includes="**/diff/*/lib/index.mjs,**/diff/*/LICENSE,**/diff/*/package.json"/>
+      <patternset includes="**/diff/*/libesm/**/*.js,**/diff/*/LICENSE,**/diff/*/package.json"/>
       <regexpmapper from="/webjars/diff/[^/]+/(.*)" to="\1"/>
     </unzip>
     <exec executable="${node}" failonerror="true">

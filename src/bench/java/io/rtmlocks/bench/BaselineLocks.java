@@ -120,7 +120,7 @@ final class BaselineLocks {
     }
 
     private Channel channel(String name) {
-        return channels.computeIfAbsent(name, unused -> new Channel());
+        return channels.computeIfAbsent(name, _ -> new Channel());
     }
 
     private static void publishEvent(

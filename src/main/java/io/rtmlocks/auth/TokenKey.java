@@ -87,7 +87,7 @@ public record TokenKey(
     public static TokenKey of(@Nullable String id, Key key) {
         TokenKey named = new TokenKey(id, algorithmsFor(key), key, null);
         if (key instanceof PublicKey) {
-            JWSVerifier unused = named.verifier(); // rejects a point that is not on its curve
+            var _ = named.verifier(); // rejects a point that is not on its curve
         }
         return named;
     }

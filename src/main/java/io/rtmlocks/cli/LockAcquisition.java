@@ -48,7 +48,7 @@ final class LockAcquisition {
         this.timeLimit = timeLimit;
         this.link = link;
         this.messages = messages;
-        var unused = link.firstFailure().thenAccept(reason -> {
+        var _ = link.firstFailure().thenAccept(reason -> {
             if (timeLimit == null
                     && !link.wasConnected()
                     && !link.loginRefusal().isDone()
@@ -63,7 +63,7 @@ final class LockAcquisition {
      * the same lock. It is only a warning, because the outer command may finish without waiting for this process.
      */
     void warnOfOuterExec() {
-        var unused =
+        var _ =
                 queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"
                         + " that runs under the same lock. If that command waits for this one, neither will finish."));
     }
@@ -82,8 +82,8 @@ final class LockAcquisition {
         CompletableFuture<Grant> granted = isWaiting
                 ? client.acquireAsync(names.get(0), names.get(1), observed)
                 : client.tryAcquireAsync(names.get(0), names.get(1), observed);
-        var unused = link.loginRefusal().thenAccept(granted::completeExceptionally);
-        unused = link.distrust().thenAccept(granted::completeExceptionally);
+        var _ = link.loginRefusal().thenAccept(granted::completeExceptionally);
+        var _ = link.distrust().thenAccept(granted::completeExceptionally);
         try {
             return timeLimit == null ? awaitWithNotice(granted) : awaitAtMost(timeLimit, granted);
         } catch (TimeoutException e) {
@@ -106,7 +106,7 @@ final class LockAcquisition {
         try {
             return granted.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            var unused = CompletableFuture.anyOf(granted, queued, link.firstFailure())
+            var _ = CompletableFuture.anyOf(granted, queued, link.firstFailure())
                     .get(ANSWER_TIMEOUT.minus(limit).toMillis(), TimeUnit.MILLISECONDS);
             return granted.get(0, TimeUnit.MILLISECONDS);
         }

@@ -51,7 +51,7 @@ final class LockedCommand {
         Supervised job = new Supervised(child, grant);
         try (child) {
             started.complete(job);
-            var unused = child.onExit().thenRun(this::wake);
+            var _ = child.onExit().thenRun(this::wake);
             for (advance(job); machine.state() != ExecMachine.State.DONE; advance(job)) {
                 wait(POLL_MILLIS);
             }

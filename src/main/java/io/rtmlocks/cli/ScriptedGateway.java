@@ -110,7 +110,7 @@ final class ScriptedGateway {
         Connected target = current;
         if (target != null && !target.socket.isClosed()) {
             frameLog.accept("service: " + frame.encode());
-            var unused = target.socket.writeTextMessage(frame.encode());
+            var _ = target.socket.writeTextMessage(frame.encode());
         }
     }
 
@@ -146,7 +146,7 @@ final class ScriptedGateway {
         current = null;
         if (target != null) {
             frameLog.accept("service: closes with " + code.number());
-            var unused = target.socket.close(code.number());
+            var _ = target.socket.close(code.number());
         }
     }
 }

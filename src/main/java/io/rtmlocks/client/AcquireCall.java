@@ -120,7 +120,7 @@ final class AcquireCall {
             RequestCheck.check("acquireLock", fields());
             return scheduler.submit(() -> start().thenApply(result));
         });
-        var unused = submitted.whenComplete((granted, failure) -> {
+        var _ = submitted.whenComplete((granted, failure) -> {
             if (granted == null && !(failure instanceof LocksException)) {
                 scheduler.execute(this::cancel);
             }
@@ -212,7 +212,7 @@ final class AcquireCall {
                 .orElseGet(() -> requests.startWithoutTimeout("acquireLock", fields()));
         request = sent;
         turns.forEach(lock -> lock.onAcquiring(sent));
-        var unused = sent.whenComplete((reply, failure) -> {
+        var _ = sent.whenComplete((reply, failure) -> {
             if (failure == null) {
                 onGranted(sent, reply);
             } else if (state != State.ACQUIRING || timedOut != null || !isEndOfPlace(failure)) {
@@ -301,7 +301,7 @@ final class AcquireCall {
             handOut();
         } else {
             long sendNumber = isRough ? requests.sendCount() : sent.sendNumber();
-            var unused = CompletableFuture.allOf(wanted.stream()
+            var _ = CompletableFuture.allOf(wanted.stream()
                             .map(lock -> locks.confirm(lock, sendNumber))
                             .toArray(CompletableFuture[]::new))
                     .whenComplete((nothing, failure) -> handOut());
@@ -358,7 +358,7 @@ final class AcquireCall {
         }
         cancelledRequest = sent;
         sent.followEachSendBy(() -> {
-            var unused = requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "cancelAcquire", fieldsOfWait(sent));
+            var _ = requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "cancelAcquire", fieldsOfWait(sent));
         });
     }
 
@@ -450,7 +450,7 @@ final class AcquireCall {
 
     private void cancel() {
         if (grants.isDone()) {
-            var unused = grants.thenCompose(GrantList::release);
+            var _ = grants.thenCompose(GrantList::release);
         } else {
             abort(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, "cancelled", "CANCELLED"));
         }

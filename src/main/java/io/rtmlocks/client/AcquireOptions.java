@@ -89,7 +89,7 @@ public final class AcquireOptions {
             return new AcquireOptions(fields, timeout, listeners, new Work(work.thread(), null));
         }
         CompletableFuture<Void> end = new CompletableFuture<>();
-        var unused = endOfWork.whenComplete((value, failure) -> end.complete(null));
+        var _ = endOfWork.whenComplete((value, failure) -> end.complete(null));
         return new AcquireOptions(fields, timeout, listeners, new Work(work.thread(), end));
     }
 

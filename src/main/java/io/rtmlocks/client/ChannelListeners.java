@@ -100,7 +100,7 @@ final class ChannelListeners {
         }
         boolean isNeeded = channels.containsKey(channel) || muted.contains(channel);
         Requests.Request request = requests.startWithoutRetry(isNeeded ? "subscribe" : "unsubscribe", options(channel));
-        var unused = request.whenComplete((reply, failure) -> {
+        var _ = request.whenComplete((reply, failure) -> {
             if (failure == null) {
                 ended.remove(channel);
             } else if (failure instanceof LocksException refusal && refusal.isUndecided()) {
@@ -119,7 +119,7 @@ final class ChannelListeners {
     }
 
     private void renew(LockRef channel) {
-        var unused = requests.startWithoutTimeout("subscribe", options(channel)).whenComplete((reply, failure) -> {
+        var _ = requests.startWithoutTimeout("subscribe", options(channel)).whenComplete((reply, failure) -> {
             if (failure == null) {
                 ended.remove(channel);
                 // The last listener may have left while this request was being retried. If so, end the subscription

@@ -119,7 +119,7 @@ final class ClientThread implements EventLoop {
                 users.execute(unstarted.element());
             }
         } catch (OutOfMemoryError e) {
-            var unused = executor.schedule(this::startTasksOfUser, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = executor.schedule(this::startTasksOfUser, RETRY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -96,7 +96,7 @@ public final class Grant implements AutoCloseable {
 
     /** Asks the service whether this client still owns the lock. If it does, {@link #validFor} is counted from the moment of this call. */
     public void confirm() {
-        var unused = locks.scheduler()
+        var _ = locks.scheduler()
                 .submit(() -> locks.confirm(turns.lock(), locks.requests().sendCount()));
     }
 
@@ -206,7 +206,7 @@ public final class Grant implements AutoCloseable {
         if (failure == null) {
             turns.lose(token(), Validity.Loss.RELEASED);
         } else if (failure instanceof LocksException refusal && !refusal.isWithoutEffect()) {
-            var unused = release();
+            var _ = release();
         }
         suspensions.decrementAndGet();
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record HttpClientTransport(HttpClient http) implements Transport {
     @Override
     public void open(URI url, Listener listener) {
-        var unused = http.newWebSocketBuilder()
+        var _ = http.newWebSocketBuilder()
                 .header("User-Agent", WebSocketStream.USER_AGENT)
                 .subprotocols("rtm-locks.v1")
                 .buildAsync(url, new HttpSocket(listener))
@@ -67,7 +67,7 @@ record HttpClientTransport(HttpClient http) implements Transport {
         @Override
         public synchronized void close(int code) {
             lastSend = lastSend.thenCompose(socket -> socket.sendClose(code, ""));
-            var unused = opened.thenAccept(socket -> ClientThread.runAfter(ended, CLOSE_TIMEOUT, socket::abort));
+            var _ = opened.thenAccept(socket -> ClientThread.runAfter(ended, CLOSE_TIMEOUT, socket::abort));
         }
 
         @Override

@@ -414,7 +414,7 @@ final class LockOrder {
         acquire.needsPing = true;
         acquire.ping = acquire.request.isInFlight() ? ping.get() : null;
         if (acquire.ping != null) {
-            var unused = acquire.ping.whenComplete((reply, failure) -> resumeAfter(acquire));
+            var _ = acquire.ping.whenComplete((reply, failure) -> resumeAfter(acquire));
         }
     }
 

@@ -309,7 +309,7 @@ final class LockTurns {
     private void onEndEvent(Frame event) {
         onOwnerEvent("LOCK_ENDING", event);
         locks.checkValidity(this);
-        var unused = refineEnd();
+        var _ = refineEnd();
     }
 
     /**
@@ -377,7 +377,7 @@ final class LockTurns {
     void onEnding(CompletableFuture<Frame> request) {
         Long lastArrival = locks.turnOrder().lastArrival();
         ownEndArrivals.add(lastArrival);
-        var unused = request.whenComplete((reply, failure) -> ownEndArrivals.remove(lastArrival));
+        var _ = request.whenComplete((reply, failure) -> ownEndArrivals.remove(lastArrival));
     }
 
     /**
@@ -403,7 +403,7 @@ final class LockTurns {
     /** Releases the current grant, if there is one. */
     void release() {
         if (grant != null) {
-            var unused = release(grant);
+            var _ = release(grant);
         }
     }
 
@@ -431,7 +431,7 @@ final class LockTurns {
             if (!grant.keptFor().isZero()) {
                 fields.put("keep", true);
             }
-            var unused = release(grant, fields);
+            var _ = release(grant, fields);
         }
     }
 
@@ -486,7 +486,7 @@ final class LockTurns {
         Optional<Grant> committed = Optional.ofNullable(grant);
         committed.ifPresent(Grant::suspend);
         pendingChanges++;
-        var unused = commit.whenComplete((reply, failure) -> {
+        var _ = commit.whenComplete((reply, failure) -> {
             committed.ifPresent(each -> each.endUnlessRefused(failure));
             pendingChanges--;
             advance();
@@ -498,7 +498,7 @@ final class LockTurns {
         committed.validity().end(Validity.Loss.RELEASED);
         CompletableFuture<Frame> commit = locks.start(Requests.Purpose.FREES_LOCK, "commitLock", fields);
         if (has(committed)) {
-            var unused = giveUp(
+            var _ = giveUp(
                     committed,
                     () -> commit.<Void>thenApply(reply -> null)
                             .exceptionallyCompose(failure -> sendRelease(committed.fields())));

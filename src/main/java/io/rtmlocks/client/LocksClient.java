@@ -406,7 +406,7 @@ public final class LocksClient implements AutoCloseable {
         } catch (LocksException e) {
             // An interrupt does not cancel the request. If it still succeeds, close the subscription, which the caller
             // never gets.
-            var unused = subscription.thenAccept(Subscription::close);
+            var _ = subscription.thenAccept(Subscription::close);
             throw e;
         }
     }

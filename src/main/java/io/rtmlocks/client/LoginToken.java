@@ -100,7 +100,7 @@ final class LoginToken {
         if (supplier == null || renewal != generation) {
             return;
         }
-        var unused = call(supplier)
+        var _ = call(supplier)
                 .thenCompose(token -> send(requests, renewal, token.orElseThrow()))
                 .whenComplete((nothing, failure) -> {
                     if (failure != null) {

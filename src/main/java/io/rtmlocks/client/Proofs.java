@@ -62,7 +62,7 @@ final class Proofs {
                 .whenComplete((nothing, failure) -> locksOf(subject).forEach(locks::checkValidity));
         Query query = new Query(request, done);
         queries.put(subject, query);
-        var unused = done.whenComplete((nothing, failure) -> queries.remove(subject, query));
+        var _ = done.whenComplete((nothing, failure) -> queries.remove(subject, query));
         return done;
     }
 
@@ -85,7 +85,7 @@ final class Proofs {
                 lock.lose(validity.fencingToken(), Validity.Loss.SESSION_LOST);
             }
             if (!grants.isEmpty()) {
-                var unused = lock.refineEnd();
+                var _ = lock.refineEnd();
             }
         });
     }
@@ -106,7 +106,7 @@ final class Proofs {
         return request.thenAccept(reply -> {
             validity.confirm(request.sentMillis());
             validity.latestEnd().onQueried(request, reply);
-            var unused = lock.refineEnd();
+            var _ = lock.refineEnd();
         });
     }
 }

@@ -138,7 +138,7 @@ final class RequestPace {
             isReserveFillDue = true;
             loop.execute(() -> {
                 while (fitsInReserve()) {
-                    var unused = send.test(waiting.pollFirstEntry().getValue());
+                    var _ = send.test(waiting.pollFirstEntry().getValue());
                 }
                 isReserveFillDue = false;
             });
@@ -154,7 +154,7 @@ final class RequestPace {
 
     private void fillWindow() {
         while (!isActive && !waiting.isEmpty() && !window.isFull() && breakMillis() == 0) {
-            var unused = send.test(waiting.pollFirstEntry().getValue());
+            var _ = send.test(waiting.pollFirstEntry().getValue());
         }
         isFillDue = false;
         if (!window.isFull()) {

@@ -50,7 +50,7 @@ final class Scheduler {
     /** Runs the task on the event loop after this time, unless the future is done by then. */
     void onTimeout(CompletableFuture<?> future, long millis, Runnable task) {
         Runnable cancelTimer = loop.schedule(millis, task);
-        var unused = future.whenComplete((value, failure) -> cancelTimer.run());
+        var _ = future.whenComplete((value, failure) -> cancelTimer.run());
     }
 
     /**
@@ -60,7 +60,7 @@ final class Scheduler {
         CompletableFuture<T> result = new CompletableFuture<>();
         execute(() -> {
             // Whatever the call throws fails the result, so that the caller does not wait for ever.
-            var unused = CompletableFuture.completedFuture(call)
+            var _ = CompletableFuture.completedFuture(call)
                     .thenCompose(Supplier::get)
                     .whenCompleteAsync((value, failure) -> complete(result, value, failure), loop.users());
         });
@@ -114,7 +114,7 @@ final class Scheduler {
 
     /** Calls one of the application's listeners without waiting for earlier listener calls, which may be blocked. */
     void callListenerAtOnce(Runnable listener) {
-        var unused = logged(CompletableFuture.runAsync(listener, loop.users()));
+        var _ = logged(CompletableFuture.runAsync(listener, loop.users()));
     }
 
     private static CompletableFuture<Void> logged(CompletableFuture<Void> call) {

@@ -15,8 +15,8 @@ final class ScopedCall {
     static <T> CompletableFuture<T> run(
             CompletableFuture<Grant> acquired, Function<? super Grant, ? extends CompletionStage<T>> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unusedCancellation = result.whenComplete((value, failure) -> acquired.cancel(false));
-        var unused = acquired.thenCompose(grant -> {
+        var _ = result.whenComplete((value, failure) -> acquired.cancel(false));
+        var _ = acquired.thenCompose(grant -> {
                     CompletableFuture<T> outcome = result.isDone()
                             ? result
                             : CompletableFuture.completedFuture(grant).thenCompose(work);

@@ -86,7 +86,7 @@ final class SendWindow {
             if (held.isEmpty()) {
                 endProbe(List.of());
             } else {
-                var unused = ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? held : List.of()));
+                var _ = ping.get().whenComplete((reply, failure) -> endProbe(failure == null ? held : List.of()));
             }
         });
     }

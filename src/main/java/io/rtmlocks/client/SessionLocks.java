@@ -129,7 +129,7 @@ final class SessionLocks {
         Requests.Request request = requests.start(purpose, operation, fields);
         affected.forEach(lock -> lock.onEnding(request));
         CompletableFuture<Frame> result = new CompletableFuture<>();
-        var unused = request.whenComplete((reply, failure) -> {
+        var _ = request.whenComplete((reply, failure) -> {
             if (failure == null && ofWaiters != null) {
                 refuse(earlier.stream().flatMap(Supplier::get).toList(), ofWaiters);
             }
@@ -344,7 +344,7 @@ final class SessionLocks {
     private void releaseExpired() {
         for (LockTurns lock : List.copyOf(granted)) {
             if (isClosed()) {
-                var unused = lock.close();
+                var _ = lock.close();
             } else if (!lock.isInUse()
                     && lock.heldValidity()
                             .filter(validity -> validity.hasExpiredFor(heartbeatMillis))
@@ -484,7 +484,7 @@ final class SessionLocks {
                 && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
         for (LockTurns lock : List.copyOf(granted)) {
             if (lock.heldValidity().filter(needsProof).isPresent()) {
-                var unused = confirm(lock.lock(), 0);
+                var _ = confirm(lock.lock(), 0);
             }
         }
     }

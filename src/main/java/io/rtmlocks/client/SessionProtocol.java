@@ -198,7 +198,7 @@ final class SessionProtocol {
             if (!locks.isClosed()) {
                 scheduler.loop().endIdleUserThreads();
                 CompletableFuture<Void> endOfWork = locks.close(closer);
-                var unused = endOfWork
+                var _ = endOfWork
                         .thenCompose(nothing -> requests.afterChanges())
                         .thenCompose(nothing -> logOut())
                         .whenComplete((reply, failure) -> end(reply != null));
@@ -219,7 +219,7 @@ final class SessionProtocol {
     private void finishInBackground() {
         Requests.Request ping = requests.startWithoutTimeout("ping", Map.of());
         scheduler.onTimeout(ping, LOGOUT_MILLIS, () -> ping.cancel(false));
-        var unused = ping.whenComplete((reply, failure) -> detached.complete(null));
+        var _ = ping.whenComplete((reply, failure) -> detached.complete(null));
     }
 
     /** Sends the logout and completes with its reply, or with null if the client never logged in or is permanently disconnected. */

@@ -197,7 +197,7 @@ final class Validity {
 
     /** Calls the listener with the cause when the validity ends, at once if it has ended; never after a release. */
     void onLost(Consumer<String> listener) {
-        var unused = end.thenAccept(loss -> {
+        var _ = end.thenAccept(loss -> {
             if (!loss.equals(Loss.RELEASED)) {
                 listener.accept(loss.cause());
             }

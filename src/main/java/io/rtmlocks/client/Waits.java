@@ -67,7 +67,7 @@ final class Waits {
     static void forRefusal(Duration limit, CompletableFuture<?> end) {
         atMost(limit, end);
         if (end.isCompletedExceptionally()) {
-            var unused = uninterruptibly(end);
+            var _ = uninterruptibly(end);
         }
     }
 
@@ -88,7 +88,7 @@ final class Waits {
 
         Blocker(CompletableFuture<?> future, long limitNanos) {
             endNanos = System.nanoTime() + limitNanos;
-            var unused = future.whenComplete((value, failure) -> done.countDown());
+            var _ = future.whenComplete((value, failure) -> done.countDown());
         }
 
         void await() throws InterruptedException {
@@ -124,7 +124,7 @@ final class Waits {
 
         @Override
         public boolean block() throws InterruptedException {
-            var unused = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            var _ = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             return true;
         }
 

@@ -216,7 +216,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
     public void close() {
         writer.shutdown();
         try {
-            var unused = writer.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+            var _ = writer.awaitTermination(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

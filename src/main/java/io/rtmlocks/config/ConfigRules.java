@@ -108,7 +108,7 @@ record ConfigRules(Config config, ResolvedSettings settings, Purpose purpose) {
                 "a certificate requires its key: set both or neither");
         if (files.isSet()) {
             try {
-                Credentials unused = files.read();
+                var _ = files.read();
             } catch (UnusablePemException e) {
                 settings.require(
                         e.isTooEarly(),

@@ -119,7 +119,7 @@ sealed class Settlement permits ReplayedSettlement {
     void run() {
         for (Lock lock : List.copyOf(locksToGrant)) {
             if (lock.takeOver != null) {
-                boolean unused = lock.takeOver.complete(context);
+                var _ = lock.takeOver.complete(context);
             }
         }
         if (heir != null) {

@@ -90,7 +90,7 @@ final class SkipHandler implements Command.Visitor {
 
     @Override
     public void userBlocked(Command.UserBlocked command) {
-        boolean unused = table.blocks.merge(command.block());
+        var _ = table.blocks.merge(command.block());
     }
 
     @Override

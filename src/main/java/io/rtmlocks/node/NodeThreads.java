@@ -43,7 +43,7 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
     private static Future<NodeThreads> ofMember(Membership.JoinedNode joined, Vertx gatewayVertx) {
         // Close the gateways' event loops last, because timers and shards hand tasks to them until the main event loops
         // have ended.
-        var unused = ((VertxInternal) joined.vertx())
+        var _ = ((VertxInternal) joined.vertx())
                 .eventLoopGroup()
                 .terminationFuture()
                 .addListener(ended -> gatewayVertx.close().onFailure(FailureScope.TASK::report));

@@ -71,12 +71,12 @@ public final class Meters {
         // Micrometer holds only a weak reference to the observed object. Pass the registry, which is not collected
         // while in use.
         if (metric.kind() == Metric.Kind.COUNTER) {
-            FunctionCounter.builder(metric.prometheusName(), registry, unused -> value.getAsLong())
+            FunctionCounter.builder(metric.prometheusName(), registry, _ -> value.getAsLong())
                     .tags(tags(metric, labelValues))
                     .description(metric.help())
                     .register(registry);
         } else {
-            Gauge.builder(metric.prometheusName(), registry, unused -> value.getAsLong())
+            Gauge.builder(metric.prometheusName(), registry, _ -> value.getAsLong())
                     .tags(tags(metric, labelValues))
                     .description(metric.help())
                     .register(registry);

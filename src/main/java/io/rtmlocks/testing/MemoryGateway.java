@@ -76,7 +76,7 @@ final class MemoryGateway implements Transport {
         this.clock = clock;
         this.table = new LockTable(limits);
         this.sender = new EffectSender(clock, table, sessions, tickets);
-        var unused = applyWithoutSending(new Command.VersionRaised(FormatVersion.CURRENT));
+        var _ = applyWithoutSending(new Command.VersionRaised(FormatVersion.CURRENT));
     }
 
     @Override

@@ -110,7 +110,7 @@ public final class MemoryNode implements AutoCloseable {
     public void close() {
         synchronized (clients) {
             for (LocksClient client : clients) {
-                var unused = client.closeAsync();
+                var _ = client.closeAsync();
             }
             clients.clear();
         }

@@ -49,7 +49,7 @@ class AdminPageClusterIT {
                     "0",
                     "management.port",
                     "" + port);
-            Future<Node> unused = TestNodes.start(vertx, TestSettings.config(settings));
+            var _ = TestNodes.start(vertx, TestSettings.config(settings));
             await().ignoreExceptionsInstanceOf(AssertionError.class)
                     .until(() -> new AdminClient(port).get("nodes") != null);
 

@@ -204,7 +204,7 @@ class CleanUpCommandsTest {
         AtomicBoolean isUsed = new AtomicBoolean();
         node.vertx().eventBus().addOutboundInterceptor(delivery -> {
             if (isRemoval(delivery.body()) && !isUsed.getAndSet(true)) {
-                CompletableFuture<?> unused = CompletableFuture.runAsync(use).thenRun(delivery::next);
+                var _ = CompletableFuture.runAsync(use).thenRun(delivery::next);
             } else {
                 delivery.next();
             }

@@ -332,7 +332,7 @@ class LockOrderTest {
         for (int i = 0; i < 900; i++) {
             write("c");
         }
-        var unused = operation.equals("releaseLock") ? grant.releaseAsync() : client.request(operation, LOCK);
+        var _ = operation.equals("releaseLock") ? grant.releaseAsync() : client.request(operation, LOCK);
 
         for (int i = 0; i < 900; i++) {
             node.reply(node.expect("setChannelMetadata"), Map.of());

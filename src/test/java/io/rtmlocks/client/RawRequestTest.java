@@ -115,7 +115,7 @@ class RawRequestTest {
         LocksClient client = node.loggedIn();
         Grant grant = node.acquire(client, 7, 300);
 
-        var unused = client.request("commitLock", Map.of("channel", "c", "lockName", "l", "majorRevision", 1));
+        var _ = client.request("commitLock", Map.of("channel", "c", "lockName", "l", "majorRevision", 1));
         JsonObject commit = node.expect("commitLock");
         assertThat(grant.validFor()).isZero();
         node.refuse(commit, -12014);
@@ -152,7 +152,7 @@ class RawRequestTest {
         Map<String, Object> frame = new HashMap<>(fields);
         frame.putAll(Map.of("id", 1, "op", operation));
         try {
-            var unused = RequestFrame.read(Frame.write(frame)).toRequest();
+            var _ = RequestFrame.read(Frame.write(frame)).toRequest();
             return Optional.empty();
         } catch (BadFrameException e) {
             return Optional.of(e);

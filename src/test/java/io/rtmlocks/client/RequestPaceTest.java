@@ -158,7 +158,7 @@ class RequestPaceTest {
         node.expect("acquireLock");
         buildBacklog();
 
-        var unused = operation.equals("changeWait")
+        var _ = operation.equals("changeWait")
                 ? client.promoteWaitAsync("c", "l", Duration.ZERO, "")
                 : client.request(operation, Map.of("channel", "c", "lockName", "l", "message", "please"));
         node.loop.advance(100);
@@ -180,7 +180,7 @@ class RequestPaceTest {
     void writesUnderAGrant_andItsRelease_doNotWaitForAThrottledBatch(String operation) {
         Grant grant = node.acquire(client, 7, 300);
         for (int i = 0; i < 1_000; i++) {
-            var unused = operation.equals("acquireLock")
+            var _ = operation.equals("acquireLock")
                     ? client.acquireAsync("batch", "l" + i, AcquireOptions.CREATE)
                     : client.request(operation, Map.of("channel", "batch"));
         }
@@ -213,7 +213,7 @@ class RequestPaceTest {
     void requestsThatTheServiceHolds_leaveTheWindow_evenWhileOthersAreAnswered(String operation) {
         for (int i = 0; i < 2_000; i++) {
             String name = (i < 255 ? "held" : "free") + i;
-            var unused = operation.equals("acquireLock")
+            var _ = operation.equals("acquireLock")
                     ? client.acquireAsync("c", name, AcquireOptions.CREATE)
                     : client.request(operation, Map.of("channel", "c", "lockName", name, "afterAcquire", true));
         }

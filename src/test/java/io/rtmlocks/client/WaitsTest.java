@@ -30,7 +30,7 @@ class WaitsTest {
             }
         };
         FutureTask<Thread> waiting = new FutureTask<>(() -> {
-            var unused = threadOfTask.completeAsync(Thread::currentThread, pool);
+            var _ = threadOfTask.completeAsync(Thread::currentThread, pool);
             waitFor(threadOfTask, way);
             return Thread.currentThread();
         });

@@ -49,7 +49,7 @@ class DuplicateNamesTest {
 
     @Test
     void firstMemberGone_duplicateBecomesActive() {
-        var unused = duplicateNames.activeMembers(List.of(A, ANOTHER_A, B), member -> true);
+        var _ = duplicateNames.activeMembers(List.of(A, ANOTHER_A, B), member -> true);
 
         assertThat(duplicateNames.activeMembers(List.of(ANOTHER_A, B), member -> true))
                 .containsExactly(ANOTHER_A, B);

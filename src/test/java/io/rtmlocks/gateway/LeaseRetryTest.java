@@ -63,7 +63,7 @@ class LeaseRetryTest {
             value = {"POST|" + LEASES + "|" + TERMS, "PATCH|" + LEASES + "/a.1|{\"seconds\":60}"})
     void firstAttemptWasAbandoned_itsReplyDoesNotAnswerTheRetry(String method, String path, String body)
             throws Exception {
-        try (var unused = backend.sendRaw(method, path, body)) {
+        try (var _ = backend.sendRaw(method, path, body)) {
             awaitAttempt(1);
         }
         Awaitility.await()
@@ -77,7 +77,7 @@ class LeaseRetryTest {
 
     @Test
     void barrierIsLostWithItsStream_retryGetsTheReplyOfTheNextLeader() {
-        var unused = backend.start("POST", LEASES, TERMS);
+        var _ = backend.start("POST", LEASES, TERMS);
         awaitAttempt(1);
         CompletableFuture<Answer> retry = backend.start("POST", LEASES, TERMS);
         Caller caller = awaitAttempt(2);

@@ -36,7 +36,7 @@ class MixedReleasesTest {
     }
 
     private void expectInShard(String body) {
-        var unused = backend.start("PUT", LOCK, body);
+        var _ = backend.start("PUT", LOCK, body);
 
         Awaitility.await()
                 .until(() -> !gateway.received(Command.ClientRequest.class).isEmpty());

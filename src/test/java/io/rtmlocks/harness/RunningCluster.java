@@ -135,7 +135,7 @@ public final class RunningCluster implements AutoCloseable {
                                 .map(body -> new HttpRequests.Response(response.statusCode(), body.toString()))))
                 .toCompletionStage()
                 .toCompletableFuture();
-        var unused = result.whenComplete((response, failure) -> {
+        var _ = result.whenComplete((response, failure) -> {
             if (result.isCancelled()) {
                 opened.onSuccess(HttpClientRequest::reset);
             }

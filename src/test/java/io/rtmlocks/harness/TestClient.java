@@ -377,7 +377,7 @@ public final class TestClient {
 
     /** Closes without waiting for the node. */
     public void startClosing(int code) {
-        var unused = link.close(code);
+        var _ = link.close(code);
     }
 
     /** Closes the TCP connection without a close frame. */

@@ -117,7 +117,7 @@ class ReplyCacheTest {
                 ids.add(random.nextInt(8) == 0 ? id - 100 : id);
                 put(ids.get(ids.size() - 1), id);
                 while (cache.entries().size() > 2 && random.nextInt(3) == 0) {
-                    var unused = cache.forgetOlderHalf();
+                    var _ = cache.forgetOlderHalf();
                 }
                 assertThat(ids).allMatch(each -> cache.get(each) != null);
             }
@@ -129,7 +129,7 @@ class ReplyCacheTest {
     void fullCache_recognizesEveryRequestUntilItsReplyExpires(String name, LongUnaryOperator requestIds) {
         for (int step = 1; step <= 10 * REPLIES_MAX; step++) {
             StampedReply reply = new StampedReply(0, reply(step));
-            var unused = cache.put(
+            var _ = cache.put(
                     new Snapshot.CachedReply(requestIds.applyAsLong(step), Operation.SET_LOCK, "l", 0, reply), LIMITS);
 
             assertThat(cache.entries()).hasSizeLessThanOrEqualTo(REPLIES_MAX);

@@ -62,7 +62,7 @@ class MountedDiskNodeTest {
 
     @AfterEach
     void unmount() throws Exception {
-        boolean unused = Programs.succeeds("umount", "-l", mounted.toString());
+        var _ = Programs.succeeds("umount", "-l", mounted.toString());
     }
 
     private boolean mount() throws Exception {
@@ -97,7 +97,7 @@ class MountedDiskNodeTest {
         // This process still has files open there, so the system would mount the same read-only file system again.
         image = Files.copy(image, directory.resolve("copy"));
         unmount();
-        boolean unused = Programs.succeeds("fsck.ext4", "-y", image.toString());
+        var _ = Programs.succeeds("fsck.ext4", "-y", image.toString());
         assertThat(mount()).isTrue();
         assertLastWriteIsThere();
     }

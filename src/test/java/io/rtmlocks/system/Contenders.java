@@ -76,7 +76,7 @@ final class Contenders implements AutoCloseable {
         urls.stream().skip(1).forEach(builder::url);
         LocksClient client = builder.connect();
         javaClients.put(user, client);
-        var unused = client.acquireAsync(channel, "l", AcquireOptions.CREATE).whenComplete((grant, failure) -> {
+        var _ = client.acquireAsync(channel, "l", AcquireOptions.CREATE).whenComplete((grant, failure) -> {
             events.add(grant == null ? "ended: " + failure : GRANTED);
             if (grant != null) {
                 grant.onLost(cause -> events.add("ended: " + cause));

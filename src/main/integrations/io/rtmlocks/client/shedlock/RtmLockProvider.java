@@ -150,12 +150,12 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             acquired = client.tryAcquireUninterruptibly(channel, name, terms);
             acquired.ifPresent(grant -> raiseTtl(grant, configuration));
             if (acquired.isPresent() && acquired.get().validFor().isZero()) {
-                var unused = acquired.get().releaseAsync();
+                var _ = acquired.get().releaseAsync();
                 return Optional.empty();
             }
             return acquired.map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
         } catch (LocksException e) {
-            var unused = acquired.map(Grant::releaseAsync);
+            var _ = acquired.map(Grant::releaseAsync);
             throw new LockException("cannot lock " + configuration.getName() + ": " + e.getMessage(), e);
         }
     }
@@ -190,12 +190,12 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     /** Waits for a request until the limit, even if the thread is interrupted. Throws if the request has failed by then. */
     private static void await(CompletableFuture<?> request, long limitNanos) {
         CountDownLatch done = new CountDownLatch(1);
-        var unused = request.whenComplete((value, failure) -> done.countDown());
+        var _ = request.whenComplete((value, failure) -> done.countDown());
         long endNanos = System.nanoTime() + limitNanos;
         boolean isInterrupted = false;
         while (done.getCount() > 0 && endNanos - System.nanoTime() > 0) {
             try {
-                var unusedResult = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                var _ = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;
             }
@@ -204,7 +204,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             Thread.currentThread().interrupt();
         }
         try {
-            var unusedValue = request.getNow(null);
+            var _ = request.getNow(null);
         } catch (CompletionException e) {
             throw e.getCause() instanceof LocksException refusal ? refusal : e;
         }
@@ -351,7 +351,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             Duration rest = restOfMaximum();
             if (!isUnlocked && !isExtending && !end.isDone() && rest.compareTo(task.grant.ttl()) > 0) {
                 Duration maxHold = maxHoldFor(rest);
-                var unused = task.grant.renewAsync(withKeep(AcquireOptions.EXISTING.maxHold(maxHold), maxHold));
+                var _ = task.grant.renewAsync(withKeep(AcquireOptions.EXISTING.maxHold(maxHold), maxHold));
             }
         }
 
@@ -391,7 +391,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         private void renewWhileTooShort() {
             renewing.remove(this);
             if (!end.isDone() && isHoldTooShort() && !task.grant.validFor().isZero()) {
-                var unused = renewHold().whenComplete((isRenewed, failure) -> scheduleRenewal());
+                var _ = renewHold().whenComplete((isRenewed, failure) -> scheduleRenewal());
             }
         }
 
@@ -408,7 +408,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
 
         private void schedule(Runnable action, Duration delay) {
             Future<?> timer = timers.schedule(action, delay.toMillis(), TimeUnit.MILLISECONDS);
-            var unused = end.thenRun(() -> timer.cancel(false));
+            var _ = end.thenRun(() -> timer.cancel(false));
         }
 
         @Override
@@ -421,7 +421,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 releaseNow();
             } else {
-                var unused = renewHold();
+                var _ = renewHold();
                 endAfter(left);
                 // A lock that a closed client holds on to outlasts the process by its ttl.
                 // Let the client release it only if the service then keeps it for longer.

@@ -80,7 +80,7 @@ public final class ProcessSignals {
         /** Ends this process at once. After Ctrl-C, it dies by the signal, so that a calling shell script stops too. */
         public void endProcess() {
             if (isFromKeyboard) {
-                AutoCloseable unused =
+                var _ =
                         setHandler(kind, type -> type.getField("SIG_DFL").get(null));
                 send(kind, List.of(ProcessHandle.current().pid()));
             }
@@ -111,13 +111,13 @@ public final class ProcessSignals {
 
     /** From now on, SIGHUP runs the action instead of ending the process. */
     public static void onHangUp(Runnable action) {
-        AutoCloseable unused = setHandler(Kind.HUP, type -> proxy(type, action));
+        var _ = setHandler(Kind.HUP, type -> proxy(type, action));
     }
 
     /** Ignores every signal in {@link Kind} from now on. */
     static void ignoreAll() {
         for (Kind kind : Kind.values()) {
-            AutoCloseable unused =
+            var _ =
                     setHandler(kind, type -> type.getField("SIG_IGN").get(null));
         }
     }

@@ -166,7 +166,7 @@ public final class LeaderElection implements AutoCloseable {
             hasFailed = true;
         } finally {
             end();
-            var unused = acquired.releaseAsync();
+            var _ = acquired.releaseAsync();
         }
         if (hasFailed) {
             TimeUnit.MILLISECONDS.sleep(PAUSE_AFTER_FAILURE_MILLIS);

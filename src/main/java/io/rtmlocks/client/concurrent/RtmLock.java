@@ -268,7 +268,7 @@ public class RtmLock implements Lock {
         boolean isValid = !acquired.validFor().isZero();
         if (!isValid) {
             noteRemovalOf(acquired);
-            var unused = acquired.releaseAsync();
+            var _ = acquired.releaseAsync();
         }
         return isValid;
     }
@@ -283,7 +283,7 @@ public class RtmLock implements Lock {
         noteRemovalOf(lost);
         grant = null;
         // Release the lost grant anyway, because the service may still count this client as the owner.
-        var unused = lost.releaseAsync();
+        var _ = lost.releaseAsync();
         while (local.isHeldByCurrentThread()) {
             local.unlock();
         }

@@ -93,10 +93,10 @@ public final class RtmSemaphore {
         // waits, and they could enter a reentrant lock that the caller holds. Unlike a latch, a blocking queue lets the
         // pool replace the waiting thread.
         BlockingQueue<Boolean> replied = new ArrayBlockingQueue<>(1);
-        var unused = reply.whenComplete((frame, failure) -> replied.add(true));
+        var _ = reply.whenComplete((frame, failure) -> replied.add(true));
         replied.take();
         try {
-            var unusedFrame = reply.get();
+            var _ = reply.get();
             isNumberSet = true;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof LocksException refusal ? refusal : new IllegalStateException(e.getCause());

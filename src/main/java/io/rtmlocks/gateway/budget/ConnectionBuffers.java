@@ -113,7 +113,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         dropUndecoded();
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
-            Future<?> unused = channel.pipeline().firstContext().close();
+            var _ = channel.pipeline().firstContext().close();
         }
     }
 
@@ -202,7 +202,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         if (message instanceof ByteBuf bytes) {
             queuedBytes = Math.max(0, queuedBytes - bytes.readableBytes());
         }
-        Future<?> unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     @Override
@@ -266,7 +266,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         }
         if (allocation.isCounted() && !isRecheckScheduled) {
             isRecheckScheduled = true;
-            Future<?> unused = channel.eventLoop()
+            var _ = channel.eventLoop()
                     .schedule(() -> FailureScope.TASK.run(this::recheck), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

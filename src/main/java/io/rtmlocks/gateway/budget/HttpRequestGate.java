@@ -250,7 +250,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         discardedBytes += length;
         if (wasWithinLimit && discardedBytes > DISCARDED_BYTES_MAX) {
             later(LINGER_MILLIS, () -> {
-                var unused = context.close();
+                var _ = context.close();
             });
         }
     }
@@ -263,7 +263,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         if (message instanceof LastHttpContent && !isInterim) {
             endResponse();
         }
-        Future<?> unused = context.write(message, promise);
+        var _ = context.write(message, promise);
     }
 
     private void endResponse() {
@@ -296,7 +296,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     }
 
     private void later(long millis, Runnable action) {
-        Future<?> unused =
+        var _ =
                 context.executor().schedule(() -> FailureScope.TASK.run(action), millis, TimeUnit.MILLISECONDS);
     }
 }

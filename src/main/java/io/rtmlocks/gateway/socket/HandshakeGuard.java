@@ -99,7 +99,7 @@ final class HandshakeGuard {
     private DecodingTurns decodingTurnsOn(EventLoop loop) {
         if (decodingTurns == null) {
             Slices turns = (millis, task) -> {
-                Future<?> unused = loop.schedule(() -> FailureScope.TASK.run(task), millis, TimeUnit.MILLISECONDS);
+                var _ = loop.schedule(() -> FailureScope.TASK.run(task), millis, TimeUnit.MILLISECONDS);
             };
             decodingTurns = new DecodingTurns(turns, System::nanoTime);
         }
@@ -154,7 +154,7 @@ final class HandshakeGuard {
     }
 
     private static void close(Channel channel) {
-        Future<?> unused = channel.close();
+        var _ = channel.close();
     }
 
     /** Stops the connection's timeout, because the response may take any time. The timeout starts again when the response ends. */

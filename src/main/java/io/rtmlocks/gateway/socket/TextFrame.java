@@ -114,7 +114,7 @@ public final class TextFrame implements AutoCloseable {
     private record SharedWrite(VertxConnection connection, ByteBuf bytes) implements MessageWrite {
         @Override
         public void write() {
-            Future<?> unused = connection.unsafeWrite(bytes, false);
+            var _ = connection.unsafeWrite(bytes, false);
         }
 
         @Override

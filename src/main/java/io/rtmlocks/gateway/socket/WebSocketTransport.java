@@ -168,7 +168,7 @@ final class WebSocketTransport implements FrameTransport {
 
     @Override
     public void disconnect() {
-        Future<?> unused = channelContext().close();
+        var _ = channelContext().close();
     }
 
     private ChannelHandlerContext channelContext() {

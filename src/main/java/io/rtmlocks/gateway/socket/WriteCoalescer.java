@@ -84,7 +84,7 @@ final class WriteCoalescer {
                 ByteBuf buffer = channelContext.alloc().directBuffer(bufferedBytes);
                 bufferedTexts.forEach(utf8 -> TextFrame.encode(utf8, buffer));
                 clearBuffered();
-                Future<?> unused = channelContext.write(buffer);
+                var _ = channelContext.write(buffer);
             }
         }
 
@@ -125,7 +125,7 @@ final class WriteCoalescer {
         @Override
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
             writeBuffered();
-            Future<?> unused = context.write(message, promise);
+            var _ = context.write(message, promise);
         }
 
         @Override
@@ -136,7 +136,7 @@ final class WriteCoalescer {
         @Override
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
             flushNow();
-            Future<?> unused = context.close(promise);
+            var _ = context.close(promise);
         }
     }
 }

@@ -30,7 +30,7 @@ record Users(AdminNode node, NodeQueries queries) {
     record SignedOut(Replies sessions, BlockResult result) {
         /** @throws AdminException unless all shards have confirmed that the user is blocked */
         JsonObject asDisconnect() {
-            UserBlock unused = blockOf(result);
+            var _ = blockOf(result);
             return disconnected(sessions, "sessions").put("changed", true);
         }
     }

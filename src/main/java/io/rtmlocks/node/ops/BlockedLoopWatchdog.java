@@ -29,7 +29,7 @@ public final class BlockedLoopWatchdog {
     private long blockedNanos;
 
     public BlockedLoopWatchdog(Iterable<? extends Executor> loops) {
-        this(loops, thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()));
+        this(loops, thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()));
     }
 
     /** @param cpuNanos the processor time that a thread has used */

@@ -166,7 +166,7 @@ public final class UndoableTable {
     /** Replaces the table with another replica's copy, which must not be ahead of it, and applies the later commands again. */
     void adopt(Snapshot copy) {
         UndoLog next = new UndoLog(copy);
-        boolean unused = undoLog.read((index, moment, command) -> {
+        var _ = undoLog.read((index, moment, command) -> {
             if (index > copy.lastIndex()) {
                 next.add(moment, command);
             }

@@ -195,7 +195,7 @@ final class MembershipRepair {
                     .filter(each -> doPlannedVote && !planned.contains(each.node()) && isMajorityUpWithout(each))
                     .toList();
             if (!unplanned.contains(report.getEndpoint())) {
-                boolean unused = change(MembershipChangeMode.REMOVE_MEMBER, unplanned.stream());
+                var _ = change(MembershipChangeMode.REMOVE_MEMBER, unplanned.stream());
                 return;
             }
             voters.stream()

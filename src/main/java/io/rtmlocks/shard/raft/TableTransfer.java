@@ -108,7 +108,7 @@ final class TableTransfer {
     boolean onMessage(ReplicaEndpoint sender, byte[] bytes) {
         try {
             BinaryReader in = new BinaryReader(bytes);
-            long unused = in.number();
+            var _ = in.number();
             Object message = MESSAGES.decode(in);
             in.end();
             if (message instanceof PartRequest request) {

@@ -35,7 +35,7 @@ public interface LogThreads {
 
             @Override
             public void backgroundLater(long delayMs, Runnable task) {
-                var unused = background.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+                var _ = background.schedule(task, delayMs, TimeUnit.MILLISECONDS);
             }
 
             @Override
@@ -63,7 +63,7 @@ public interface LogThreads {
         executor.shutdown();
         try {
             // A hanging disk must not prevent the process from exiting.
-            var unused = executor.awaitTermination(30, TimeUnit.SECONDS);
+            var _ = executor.awaitTermination(30, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -81,7 +81,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
     public static void awaitValid(Path certificateFile, Path privateKeyFile) throws InterruptedException {
         for (boolean isLogged = false; ; isLogged = true) {
             try {
-                Credentials unused = read(certificateFile, privateKeyFile);
+                var _ = read(certificateFile, privateKeyFile);
                 return;
             } catch (UnusablePemException e) {
                 if (!e.isTooEarly()) {

@@ -14,7 +14,7 @@ public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.De
         BinaryWriter out = new BinaryWriter(version);
         encode(out, value);
         boolean isLossy = out.isLossy();
-        byte[] unused = out.toBytes();
+        var _ = out.toBytes();
         return !isLossy;
     }
 

@@ -68,7 +68,7 @@ class RtmSemaphoreTest {
 
             pool.execute(new FutureTask<>(() -> {
                 waiter.complete(Thread.currentThread());
-                var unused = threadOfTask.completeAsync(Thread::currentThread, pool);
+                var _ = threadOfTask.completeAsync(Thread::currentThread, pool);
                 return semaphore.acquire();
             }));
 

@@ -631,7 +631,7 @@ class ReplicatedLogTest {
         ReplicaEndpoint formerEndpoint = followerOf(leader);
         partitioned.add(formerEndpoint);
         ReplicaEndpoint currentEndpoint = new ReplicaEndpoint(formerEndpoint.node(), "second");
-        ReplicaNode unused = new ReplicaNode(currentEndpoint);
+        var _ = new ReplicaNode(currentEndpoint);
         leader.log.membership().updateEndpoints(Map.of(formerEndpoint.node(), currentEndpoint));
         runUntil(() -> !leader.log.membership().members().contains(formerEndpoint));
         assertThat(leader.log.membership().voters()).doesNotContain(currentEndpoint);
@@ -668,7 +668,7 @@ class ReplicatedLogTest {
         ReplicaNode leader = startAndElect();
         ReplicaEndpoint unplanned = followerOf(leader);
         ReplicaEndpoint added = new ReplicaEndpoint("n3", "first");
-        ReplicaNode unused = new ReplicaNode(added);
+        var _ = new ReplicaNode(added);
         Set<String> planned =
                 Set.of(leader.self.node(), followersOf(leader).get(1).node(), added.node());
         ReplicaGroup earlierGroup = leader.log.membership().group();

@@ -56,7 +56,7 @@ class PowerCutTest {
     /** The work may also end before it has made that many calls. */
     private static void cutPowerIn(SimulatedDisk disk, int calls, ThrowingCallable work) {
         disk.cutPowerAfter(calls);
-        SimulatedDisk.PowerCut unused = catchThrowableOfType(SimulatedDisk.PowerCut.class, work);
+        var _ = catchThrowableOfType(SimulatedDisk.PowerCut.class, work);
     }
 
     private static void run(long seed) throws Exception {

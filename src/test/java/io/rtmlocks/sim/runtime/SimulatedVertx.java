@@ -69,7 +69,7 @@ public final class SimulatedVertx {
     /** Starts a verticle with its own context. */
     public void deploy(Deployable verticle) {
         try {
-            Future<?> unused = verticle.deploy(context());
+            var _ = verticle.deploy(context());
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }

@@ -100,7 +100,7 @@ final class FailoverSimulation {
                     name, builder, url -> Integer.parseInt(url.getHost().substring(1)));
         }
         CompletableFuture<Grant> granted = client.acquireAsync(channel, "lock", AcquireOptions.CREATE);
-        var unused = granted.thenAccept(grant ->
+        var _ = granted.thenAccept(grant ->
                 grant.onLost(cause -> cluster.scheduler().fail(violation(NO_GRANT_ENDS, name + " got " + cause))));
         return new Contender(name, granted);
     }
@@ -110,7 +110,7 @@ final class FailoverSimulation {
         if (!owner.grant.isDone() || owner.grant.isCompletedExceptionally()) {
             throw violation(NO_PLACE_IS_LOST, "it is the turn of " + owner.name);
         }
-        var unused = owner.grant.join().releaseAsync();
+        var _ = owner.grant.join().releaseAsync();
     }
 
     private void injectFault() {

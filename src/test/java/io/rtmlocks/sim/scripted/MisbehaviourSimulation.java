@@ -66,7 +66,7 @@ public final class MisbehaviourSimulation {
             SimulatedCall call =
                     new SimulatedCall(request, (status, body) -> result.complete(new Response(status, body)));
             node.process().run(() -> node.platform().accept(call.asRequest()));
-            var unused = result.whenComplete((response, failure) -> {
+            var _ = result.whenComplete((response, failure) -> {
                 if (result.isCancelled()) {
                     call.close(node.process()::run);
                 }

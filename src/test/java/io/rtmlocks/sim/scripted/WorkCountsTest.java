@@ -134,8 +134,8 @@ class WorkCountsTest {
             case PAGE_VIEW ->
                 () -> {
                     try (LocksClient page = connect(node, "bob")) {
-                        var unusedSubscription = page.subscribe("c", event -> {});
-                        var unusedGrant = page.acquire("c", "l", AcquireOptions.CREATE);
+                        var _ = page.subscribe("c", event -> {});
+                        var _ = page.acquire("c", "l", AcquireOptions.CREATE);
                     }
                 };
             case LEASE ->
@@ -158,7 +158,7 @@ class WorkCountsTest {
         ((VertxInternal) node.vertx())
                 .eventLoopGroup()
                 .forEach(
-                        loop -> ids.add(loop.submit(() -> Thread.currentThread().getId())
+                        loop -> ids.add(loop.submit(() -> Thread.currentThread().threadId())
                                 .syncUninterruptibly()
                                 .getNow()));
         return ids.stream().mapToLong(Long::longValue).toArray();

@@ -91,7 +91,7 @@ class FileWatcherTest {
                 "RTM_MANAGEMENT_TOKEN_FILE", token.toString(),
                 "RTM_AUTH_MODE", "jwt",
                 "RTM_AUTH_HMAC_SECRET_FILE", secret.toString());
-        try (RunningNode node = RunningNode.startedBy((vertx, unused) -> TestNodes.start(
+        try (RunningNode node = RunningNode.startedBy((vertx, _) -> TestNodes.start(
                 vertx, ResolvedSettings.read(null, environment, Map.of()).toConfig()))) {
             int port = node.node().managementPort();
 
