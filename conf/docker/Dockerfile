@@ -8,7 +8,7 @@
 
 # The image embeds the JDK of the first base image. To get its security fixes, build again with --pull.
 # To use other base images, pass --build-arg. The first needs a JDK and Maven, and the second the system libraries of that JDK.
-ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-17-noble
+ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-25-noble
 ARG BASE_IMAGE=ubuntu:24.04
 
 FROM $BUILD_IMAGE AS build

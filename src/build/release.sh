@@ -23,12 +23,11 @@ python=${PYTHON:-python3}
 result=$PWD/target/dist
 version=$(git show "$commit:package.json" | sed -n 's/^  "version": "\(.*\)",$/\1/p')
 
-# The archive embeds the JDK that builds it, so that JDK must have the current security fixes. Raise these with each update of OpenJDK.
-declare -A oldest_java=([17]=17.0.21.1 [21]=21.0.13.1 [25]=25.0.5.1)
+# The archive embeds the JDK that builds it, so that JDK must have the current security fixes. Raise this with each update of OpenJDK.
+oldest=25.0.5.1
 java=$(mvn --batch-mode --version | sed -n 's/.*Java version: \([0-9.]*\).*/\1/p')
-oldest=${oldest_java[${java%%.*}]:-}
-if [ -z "$oldest" ] || ! printf '%s\n' "$oldest" "$java" | sort --version-sort --check=quiet; then
-  echo "Maven runs on Java $java. Set JAVA_HOME to one of these, or a later update of it:" $(printf '%s\n' "${oldest_java[@]}" | sort) >&2
+if ! printf '%s\n' "$oldest" "$java" | sort --version-sort --check=quiet; then
+  echo "Maven runs on Java $java. Set JAVA_HOME to Java $oldest or a later update." >&2
   exit 1
 fi
 

@@ -49,7 +49,6 @@ const scenarioNames = choose(
 const interfaceNames = choose(options.interfaces, INTERFACES);
 const rounds = count(options.rounds);
 const chosenSize = options.size === undefined ? undefined : count(options.size);
-assert.ok(globalThis.WebSocket, "The benchmark needs Node.js 22 or later, such as target/node/node.");
 
 /** @type {Row[]} */
 const rows = [];

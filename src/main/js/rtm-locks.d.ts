@@ -919,7 +919,7 @@ export interface RTMOptions {
    * | --- | --- |
    * | `globalThis.WebSocket` | to turn off the HTTP fallback |
    * | `HttpSocket` from `rtm-locks/http` | to always connect over HTTP |
-   * | a constructor compatible with the browser's | in Node.js before version 22 (the class of the package `ws`), and in tests |
+   * | a constructor compatible with the browser's | in a runtime without one, with the package `ws`, and in tests |
    */
   WebSocket?: new (url: string, protocol: string) => unknown;
 }

@@ -281,7 +281,7 @@ export interface Backend extends HttpApi {
 
 /**
  * Creates what a backend needs to work with the lock service. Create it once, because it caches the service's public keys. It runs in
- * Node.js 20 or later and in runtimes with only Web APIs. It needs the package `jose` for tokens and tickets.
+ * Node.js and in runtimes with only Web APIs. It needs the package `jose` for tokens and tickets.
  * @example const locks = createBackend({ url: "http://localhost:8080", secret: process.env.LOCKS_SECRET });
  */
 export function createBackend(options: BackendOptions): Backend;

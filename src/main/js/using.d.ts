@@ -5,7 +5,7 @@ import type { AcquireOptions, Grant, LockRef, Loose } from "./rtm-locks.js";
 
 /**
  * Acquires a lock for an `await using` declaration, which releases it however the block is left. The call waits for the lock unless `retry`
- * is false. Requires Node.js 24 or later, or code compiled by TypeScript 5.2 or later.
+ * is false. Where a browser lacks that syntax, compile the code with TypeScript 5.2 or later.
  * @example
  * await using grant = await holdLock(rtm, { channel: "nightly", lockName: "backup", create: true });
  * await backUp(grant.fencingToken, grant.signal);

@@ -226,7 +226,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
      * @param {boolean} isFirst whether no login has been answered yet, so that requests may follow this one at once
      */
     nextLogin(isFirst) {
-      // Node 18 and React Native have no secure random numbers in the global scope.
+      // React Native has no secure random numbers in the global scope.
       if (isFirst) sessionKey ??= tryTo(randomId);
       attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
       save();

@@ -26,9 +26,7 @@ app() {
 # Runs a program, which prints true when it had its lock.
 takes_lock() { [ "$("${runtime[@]:-node}" -r ./websocket.cjs "$@" "$URL")" = true ]; }
 
-node18() { app node@18; runtime=(node_modules/.bin/node); takes_lock lock.cjs && takes_lock lock.mjs; }
-node20() { app node@20; runtime=(node_modules/.bin/node); takes_lock lock.cjs && takes_lock lock.mjs; }
-node22() { app node@22; runtime=(node_modules/.bin/node); takes_lock lock.cjs && takes_lock lock.mjs; }
+nodejs() { app; takes_lock lock.cjs && takes_lock lock.mjs; }
 
 esbuild() {
   app esbuild
@@ -119,7 +117,7 @@ END
 }
 
 failed=0
-for tool in "${@:-node18 node20 node22 esbuild webpack vite vitest jest next}"; do
+for tool in "${@:-nodejs esbuild webpack vite vitest jest next}"; do
   for tool in $tool; do
     if (set -e; "$tool"); then echo "$tool: works"; else echo "$tool: FAILED"; failed=1; fi
   done

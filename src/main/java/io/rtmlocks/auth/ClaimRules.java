@@ -199,7 +199,7 @@ public record ClaimRules(
     /** Converts seconds, which can have a fraction, to milliseconds. Huge values are clamped, so that later arithmetic cannot overflow. */
     private static long utcMillis(Number seconds) {
         double millis = seconds.doubleValue() * 1_000;
-        return (long) Math.max(-1e15, Math.min(1e15, millis));
+        return (long) Math.clamp(millis, -1e15, 1e15);
     }
 
     Rights rights(JsonObject claims) {

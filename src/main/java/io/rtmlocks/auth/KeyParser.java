@@ -69,7 +69,7 @@ final class KeyParser {
                     parsed.problems.isEmpty()
                             ? "the file contains no public key for signatures: it must be in PEM, or a JSON"
                                     + " Web Key Set that begins with {"
-                            : parsed.problems.get(0));
+                            : parsed.problems.getFirst());
         }
         return parsed;
     }
@@ -90,7 +90,7 @@ final class KeyParser {
         if (keys.size() != 1) {
             throw new IllegalArgumentException("the file must contain exactly one private key in PEM");
         }
-        return keys.get(0);
+        return keys.getFirst();
     }
 
     /** Parses the private keys in a PEM text. Skips the certificates and curve parameters that some tools write into the same file. */
@@ -165,7 +165,7 @@ final class KeyParser {
         if (certificates.isEmpty()) {
             throw notAKeySet("it has no list of public keys under \"keys\"");
         }
-        return certificates;
+        return List.copyOf(certificates);
     }
 
     private static IllegalArgumentException notAKeySet(String reason) {

@@ -75,6 +75,7 @@ public final class TicketSigner {
     }
 
     /** Returns the current key pairs. The public keys are computed on first use, so that this work does not delay the start of a node. */
+    @SuppressWarnings("ReferenceEquality") // a reload replaces the list
     private synchronized List<TicketKey> keys() {
         List<TokenKey> current = privateKeys.get();
         if (current != knownPrivateKeys) {
@@ -115,7 +116,7 @@ public final class TicketSigner {
      * @return a task that signs the ticket. It may run on any thread, and takes a millisecond or more
      */
     public Callable<String> prepare(ChannelKey channel, LockView lock, long utcMillis, boolean mayWriteStorage) {
-        TokenKey key = keys().get(0).signer();
+        TokenKey key = keys().getFirst().signer();
         TokenBuilder ticket = new TokenBuilder(
                         lock.owner().userId(), Instant.ofEpochMilli(utcMillis + TicketLifetime.millis(lock)))
                 .issuer(issuer)

@@ -146,7 +146,7 @@ public record TokenKey(
 
     /** The algorithm with which this key signs. */
     public TokenAlgorithm algorithm() {
-        return algorithms.get(0);
+        return algorithms.getFirst();
     }
 
     /** Returns the key's algorithms that are also in {@code wanted}. If there are none, returns all of the key's algorithms. */

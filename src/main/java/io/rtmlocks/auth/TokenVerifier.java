@@ -112,7 +112,7 @@ public final class TokenVerifier {
         rules.checkIssuerAndAudience(claims);
         if (signers.stream().noneMatch(key -> key.isForIssuerOf(claims))) {
             throw invalid("the token's key does not count for its issuer (iss), but for "
-                    + signers.get(0).issuer());
+                    + signers.getFirst().issuer());
         }
         rules.checkPurpose(String.valueOf(header.getType()), claims);
         return new VerifiedToken(

@@ -258,7 +258,7 @@ public final class NodeBus {
     private record Registration<T>(Context context, T endpoint) {
 
         void run(Consumer<T> call) {
-            if (Vertx.currentContext() == context) {
+            if (context.equals(Vertx.currentContext())) {
                 call.accept(endpoint);
             } else {
                 runLater(call);

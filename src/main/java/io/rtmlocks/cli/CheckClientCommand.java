@@ -57,7 +57,7 @@ final class CheckClientCommand extends ConsoleCommand implements Callable<Intege
     }
 
     private Process start(String url) throws FailedException {
-        List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
+        List<String> commandLine = command.getFirst().equals("--") ? command.subList(1, command.size()) : command;
         ProcessBuilder builder = new ProcessBuilder(commandLine).redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().put(URL_VARIABLE, url);
         try {

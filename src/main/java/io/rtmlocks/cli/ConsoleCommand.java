@@ -143,7 +143,7 @@ abstract class ConsoleCommand {
         List<List<String>> rows = table.stream()
                 .map(row -> row.stream().map(Output::escaped).toList())
                 .toList();
-        int[] widths = new int[rows.get(0).size()];
+        int[] widths = new int[rows.getFirst().size()];
         rows.forEach(row -> Arrays.setAll(
                 widths, column -> Math.max(widths[column], row.get(column).length())));
         String format = Arrays.stream(widths)

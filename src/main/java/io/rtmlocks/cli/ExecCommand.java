@@ -151,8 +151,8 @@ import picocli.CommandLine.Parameters;
 final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
 
-    /** Java reports EACCES only in the message: as "error=13" in Java 17 and 21, and as "error: 13" in Java 25. */
-    private static final Pattern PERMISSION_DENIED = Pattern.compile("error(=|: )13\\b");
+    /** Java reports EACCES only in the message. */
+    private static final Pattern PERMISSION_DENIED = Pattern.compile("error: 13\\b");
 
     /** How long {@code --no-wait} waits for the service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
@@ -327,7 +327,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         if (isUnderSameLock(names)) {
             acquisition.warnOfOuterExec();
         }
-        List<String> commandLine = command.get(0).equals("--") ? command.subList(1, command.size()) : command;
+        List<String> commandLine = command.getFirst().equals("--") ? command.subList(1, command.size()) : command;
         if (commandLine.isEmpty()) {
             throw usageError("missing command: put it after --");
         }
@@ -406,7 +406,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
 
     private boolean isUnderSameLock(List<String> names) {
         Map<String, String> variables = Map.of(
-                ExecVariable.RTM_LOCK_CHANNEL.name(), names.get(0), ExecVariable.RTM_LOCK_NAME.name(), names.get(1));
+                ExecVariable.RTM_LOCK_CHANNEL.name(),
+                names.getFirst(),
+                ExecVariable.RTM_LOCK_NAME.name(),
+                names.get(1));
         return environment().entrySet().containsAll(variables.entrySet()) || ProcessFamily.hasAncestorWith(variables);
     }
 
@@ -467,7 +470,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
 
     private ClientBuilder clientBuilder(List<String> urls, MessageQueue messages) {
         try {
-            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId())
+            ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.getFirst(), userId())
                     .shuffleUrls(false);
             urls.stream().skip(1).forEach(builder::url);
             String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());

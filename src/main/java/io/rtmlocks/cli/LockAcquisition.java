@@ -63,9 +63,8 @@ final class LockAcquisition {
      * the same lock. It is only a warning, because the outer command may finish without waiting for this process.
      */
     void warnOfOuterExec() {
-        var _ =
-                queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"
-                        + " that runs under the same lock. If that command waits for this one, neither will finish."));
+        var _ = queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"
+                + " that runs under the same lock. If that command waits for this one, neither will finish."));
     }
 
     /**
@@ -80,8 +79,8 @@ final class LockAcquisition {
         AcquireOptions observed =
                 options.onWaiting(place -> queued.complete(null)).onEnding(this::onEnding);
         CompletableFuture<Grant> granted = isWaiting
-                ? client.acquireAsync(names.get(0), names.get(1), observed)
-                : client.tryAcquireAsync(names.get(0), names.get(1), observed);
+                ? client.acquireAsync(names.getFirst(), names.get(1), observed)
+                : client.tryAcquireAsync(names.getFirst(), names.get(1), observed);
         var _ = link.loginRefusal().thenAccept(granted::completeExceptionally);
         var _ = link.distrust().thenAccept(granted::completeExceptionally);
         try {

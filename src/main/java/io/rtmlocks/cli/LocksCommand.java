@@ -89,7 +89,7 @@ final class LocksCommand extends CommandGroup {
         private String path(String action) {
             List<String> names = lockNames(lock);
             return AdminApiOptions.path(
-                    "locks/" + channelType(stream) + "/{channel}/{lockName}" + action, names.get(0), names.get(1));
+                    "locks/" + channelType(stream) + "/{channel}/{lockName}" + action, names.getFirst(), names.get(1));
         }
     }
 

@@ -62,7 +62,7 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
      * @param logWarnings runs after the first line of the log, which says what is starting
      */
     int run(Runnable logWarnings) throws InterruptedException {
-        configs.get(0).log().apply();
+        configs.getFirst().log().apply();
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
         System.setProperty("io.netty.eventLoop.maxTaskProcessingQuantumMs", TASK_QUANTUM_MILLIS);
         List<PortDiagnosis.PortProblem> problems = portProblems();
@@ -115,8 +115,9 @@ record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints
         CompilerPriority compiler = new CompilerPriority(ProcessHandle.current().pid());
         IdleMemory.enable();
         while (!failed.await(BlockedLoopWatchdog.CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
-            if (configs.get(0).node().lowerCompilerPriority()) {
-                compiler.update(nodes.get(0).runningNodes(), nodes.get(0).clientCount());
+            if (configs.getFirst().node().lowerCompilerPriority()) {
+                compiler.update(
+                        nodes.getFirst().runningNodes(), nodes.getFirst().clientCount());
             }
             Thread blocked = watchdog.check();
             if (blocked != null) {

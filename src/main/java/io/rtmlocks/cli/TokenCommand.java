@@ -123,7 +123,7 @@ final class TokenCommand extends CommandGroup {
             }
             TokenKey key = privateKey == null ? hmacKey(auth) : KeyFile.privateKey(privateKey);
             return builder.sign(
-                    new TokenKey(keyId, key.algorithmsAmong(auth.algorithms()).get(0), key.key()));
+                    new TokenKey(keyId, key.algorithmsAmong(auth.algorithms()).getFirst(), key.key()));
         }
 
         private Duration lifetime(AuthSettings auth) {

@@ -193,7 +193,7 @@ final class AcquireCall {
     }
 
     private Map<String, Object> fields() {
-        LockRef first = wanted.get(0);
+        LockRef first = wanted.getFirst();
         Map<String, Object> fields = isList ? first.channelFields() : first.fields();
         fields.putAll(options.fields());
         fields.put("retry", isWaiting);
@@ -364,7 +364,7 @@ final class AcquireCall {
 
     /** A new map with the fields that identify this acquire, so that cancelling or changing it cannot affect a later one. */
     private Map<String, Object> fieldsOfWait(Requests.Request sent) {
-        Map<String, Object> fields = wanted.get(0).fields();
+        Map<String, Object> fields = wanted.getFirst().fields();
         fields.put(Requests.ACQUIRE_ID, sent);
         return fields;
     }

@@ -146,23 +146,24 @@ public record Frame(Map<String, Object> fields) {
     }
 
     private static void write(JsonGenerator out, Object value) throws IOException {
-        if (value instanceof Map<?, ?> object) {
-            out.writeStartObject();
-            for (Map.Entry<?, ?> field : object.entrySet()) {
-                out.writeFieldName(String.valueOf(field.getKey()));
-                write(out, field.getValue());
+        switch (value) {
+            case Map<?, ?> object -> {
+                out.writeStartObject();
+                for (Map.Entry<?, ?> field : object.entrySet()) {
+                    out.writeFieldName(String.valueOf(field.getKey()));
+                    write(out, field.getValue());
+                }
+                out.writeEndObject();
             }
-            out.writeEndObject();
-        } else if (value instanceof Collection<?> items) {
-            out.writeStartArray();
-            for (Object item : items) {
-                write(out, item);
+            case Collection<?> items -> {
+                out.writeStartArray();
+                for (Object item : items) {
+                    write(out, item);
+                }
+                out.writeEndArray();
             }
-            out.writeEndArray();
-        } else if (value instanceof Number || value instanceof Boolean) {
-            out.writeRawValue(value.toString());
-        } else {
-            out.writeString(value.toString());
+            case Number _, Boolean _ -> out.writeRawValue(value.toString());
+            default -> out.writeString(value.toString());
         }
     }
 }

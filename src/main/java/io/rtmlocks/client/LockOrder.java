@@ -377,7 +377,7 @@ final class LockOrder {
         place.locks.forEach(lock -> found.add(queue(lock, place.onlyWaitsForOwnership() ? Kind.OWNERSHIP : Kind.ALL)));
         sharedKindOf(place.request).ifPresent(kind -> found.add(queue(place.channel, kind)));
         found.add(queue(place.channel, Kind.REMOVALS));
-        return found;
+        return List.copyOf(found);
     }
 
     /** The latest of the reads and writes for which a request has to wait because it frees a lock. Gives them all priority. */

@@ -208,7 +208,7 @@ public final class LocksClient implements AutoCloseable {
             String channel, String lockName, @Nullable AcquireOptions options, boolean isWaiting) {
         List<LockRef> lock = List.of(new LockRef(channelType, channel, lockName));
         return new AcquireCall(session.locks(), lock, false, AcquireOptions.orDefault(options), isWaiting)
-                .submit(list -> list.grants().get(0));
+                .submit(list -> list.grants().getFirst());
     }
 
     /**

@@ -450,7 +450,7 @@ final class Requests {
         forget(request);
         if (refusal == null) {
             long tookMillis = scheduler.loop().nowMillis() - request.sentMillis - reply.number("waitedMs");
-            roundTripMillis = Math.max(0, Math.min(ROUND_TRIP_MILLIS_MAX, tookMillis));
+            roundTripMillis = Math.clamp(tookMillis, 0, ROUND_TRIP_MILLIS_MAX);
             request.complete(reply);
         } else {
             request.completeExceptionally(refusal);
@@ -586,7 +586,7 @@ final class Requests {
     void failLongest(String reason) {
         all().stream()
                 .filter(Request::wasSent)
-                .max(Comparator.comparing(request -> request.text.length()))
+                .max(Comparator.comparingInt(request -> request.text.length()))
                 .ifPresent(request -> fail(request, reason));
     }
 

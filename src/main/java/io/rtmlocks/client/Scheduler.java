@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * result. That code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
  */
 final class Scheduler {
-    /** The longest timer delay. With a longer one, a scheduled executor of Java 17 or 21 can fail to run due tasks (JDK-8338765). */
+    /** The longest delay. It leaves room for adding and comparing times without an overflow. */
     static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
 
     /** How many of the application's calls can be ahead of a frame in the event loop. */
@@ -83,7 +83,7 @@ final class Scheduler {
 
     /** Limits a duration to the range that a timer supports, which is from zero to 146 years. */
     static Duration clamp(Duration time) {
-        return Duration.ofNanos(Math.max(0, Math.min(WAIT_NANOS_MAX, TimeUnit.NANOSECONDS.convert(time))));
+        return Duration.ofNanos(Math.clamp(TimeUnit.NANOSECONDS.convert(time), 0, WAIT_NANOS_MAX));
     }
 
     /** Completes {@code result} with the value or the failure, unwrapping a {@link CompletionException} first. */

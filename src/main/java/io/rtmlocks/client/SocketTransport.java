@@ -68,7 +68,7 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         List<Proxy> found = proxies == null
                 ? List.of()
                 : proxies.select(URI.create((isSecure ? "https://" : "http://") + url.getRawAuthority()));
-        return dialer.connect(found.isEmpty() ? Proxy.NO_PROXY : found.get(0), hostOf(url), port, STEP_MILLIS_MAX);
+        return dialer.connect(found.isEmpty() ? Proxy.NO_PROXY : found.getFirst(), hostOf(url), port, STEP_MILLIS_MAX);
     }
 
     /** The URL's host, without the brackets around an IPv6 address. */

@@ -94,7 +94,7 @@ final class Waits {
         void await() throws InterruptedException {
             ForkJoinPool pool = ForkJoinTask.getPool();
             if (pool != null && pool.isTerminating()) {
-                // Bypass managedBlock: on Java 25, a terminating pool would throw an InterruptedException at every
+                // Bypass managedBlock: a terminating pool would throw an InterruptedException at every
                 // attempt.
                 block();
                 return;

@@ -60,7 +60,7 @@ final class BusTls {
                     .map(key -> DerivedCredentials.of(key.bytes()))
                     .toList();
             require(
-                    accepted.get(0),
+                    accepted.getFirst(),
                     accepted.stream()
                             .flatMap(each -> each.certificateChain().stream())
                             .toList());

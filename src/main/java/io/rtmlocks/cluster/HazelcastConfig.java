@@ -114,7 +114,8 @@ final class HazelcastConfig {
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
         TcpIpConfig search = new TcpIpConfig() {
-            /** Hazelcast calls this before each search for other nodes, so resolving the names here picks up DNS changes. */
+            // Hazelcast calls this before each search for other nodes, so resolving the names here picks up DNS
+            // changes.
             @Override
             public List<String> getMembers() {
                 return new MemberAddresses(settings).toTry();

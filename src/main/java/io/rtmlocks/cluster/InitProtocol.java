@@ -102,7 +102,7 @@ final class InitProtocol {
 
     private Decision joinOrWait(List<Peer> cluster, NodeAddresses addresses) {
         Peer best = cluster.stream()
-                .max(Comparator.comparing((Peer peer) -> peer.bootstraps().size())
+                .max(Comparator.comparingInt((Peer peer) -> peer.bootstraps().size())
                         .thenComparing(Peer::leadsAnyShard))
                 .orElseThrow();
         String nodes = "this node has no data, and " + Peer.namesOf(cluster);
@@ -152,7 +152,7 @@ final class InitProtocol {
                 .filter(peer ->
                         peer.standing() == null || !peer.standing().promise().equals(promise))
                 .toList();
-        if (hesitant.isEmpty() && members.get(0).equals(self)) {
+        if (hesitant.isEmpty() && members.getFirst().equals(self)) {
             return new Begin(members, request);
         }
         String waiting = ". " + Peer.namesOf(hesitant) + " have not agreed to begin yet: their health says why";

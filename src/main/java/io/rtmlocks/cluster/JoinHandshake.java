@@ -101,7 +101,7 @@ final class JoinHandshake {
         send(HELLO);
         send(greeting(random));
         refuseIf(receiveFirstGreeting());
-        write(proof(CONNECTOR_ROLE, keys.get(0), address));
+        write(proof(CONNECTOR_ROLE, keys.getFirst(), address));
         long sentNanos = System.nanoTime();
         switch (read(1)[0]) {
             case WELCOME -> {}
@@ -111,7 +111,7 @@ final class JoinHandshake {
             default -> throw new RefusedException("it has a different cluster.secret" + SAME_EVERYWHERE);
         }
         long replyNanos = System.nanoTime() - sentNanos;
-        byte[] expected = proof(ACCEPTOR_ROLE, keys.get(0), address);
+        byte[] expected = proof(ACCEPTOR_ROLE, keys.getFirst(), address);
         if (!MessageDigest.isEqual(read(PROOF_BYTES), expected)) {
             throw new RefusedException(OTHER_SECRET);
         }

@@ -76,7 +76,7 @@ record MemberAddresses(
                 .collect(Collectors.groupingBy(
                         each -> Kind.of(each.getAddress()), LinkedHashMap::new, Collectors.toList()));
         return byKind.entrySet().stream()
-                .max(Comparator.comparing((Map.Entry<Kind, List<InetSocketAddress>> kind) ->
+                .max(Comparator.comparingInt((Map.Entry<Kind, List<InetSocketAddress>> kind) ->
                                 kind.getValue().size())
                         .thenComparing(kind -> ownKinds.contains(kind.getKey())))
                 .map(kind -> kind.getValue().stream().map(each -> textOf(each.getAddress(), each.getPort())))
@@ -99,7 +99,7 @@ record MemberAddresses(
         String host = cluster.listenHost().isEmpty() ? cluster.host() : cluster.listenHost();
         String setting = cluster.listenHost().isEmpty() ? "cluster.host" : "cluster.listenHost";
         List<InetAddress> addresses = resolver.apply(host);
-        if (addresses.isEmpty() || !addresses.get(0).isLoopbackAddress()) {
+        if (addresses.isEmpty() || !addresses.getFirst().isLoopbackAddress()) {
             return "";
         }
         boolean isIntended = HostAddress.isLoopback(host)
@@ -109,7 +109,7 @@ record MemberAddresses(
         return isIntended
                 ? ""
                 : setting + " is " + host + ", so this node listens on the loopback address "
-                        + addresses.get(0).getHostAddress()
+                        + addresses.getFirst().getHostAddress()
                         + ", which other machines cannot reach: set it to the machine's IP address, or correct /etc/hosts";
     }
 

@@ -141,15 +141,15 @@ final class PlacementPlan {
     /** The best node to remove: one that is down, else one whose removal keeps the most zones, else the one with the most replicas. */
     private String leastMissed(Set<String> nodes) {
         Comparator<String> order = Comparator.comparing(this::isPresent)
-                .thenComparing(node -> -zonesOf(without(nodes, Set.of(node))))
-                .thenComparing(node -> -loadOf(node));
+                .thenComparingInt(node -> -zonesOf(without(nodes, Set.of(node))))
+                .thenComparingInt(node -> -loadOf(node));
         return nodes.stream().min(order).orElseThrow();
     }
 
     private Optional<String> bestAddition(int shard, Set<String> nodes) {
-        Comparator<String> order = Comparator.<String, Integer>comparing(node -> zonesOf(with(nodes, node)))
-                .thenComparing(node -> -loadOf(node))
-                .thenComparing(node -> weight(shard, node));
+        Comparator<String> order = Comparator.<String>comparingInt(node -> zonesOf(with(nodes, node)))
+                .thenComparingInt(node -> -loadOf(node))
+                .thenComparingLong(node -> weight(shard, node));
         return targets(shard).max(order);
     }
 

@@ -30,7 +30,7 @@ record AuthRules(Config config, ResolvedSettings settings, Purpose purpose) {
 
     /** An operator who has set a key or a rule for tokens believes that the node checks them. */
     private void validateWithoutTokens() {
-        var _ = Stream.of(ConfigKey.values())
+        List<String> unused = Stream.of(ConfigKey.values())
                 .filter(key ->
                         key.isForLoginTokens() && !settings.valueText(key).equals(key.defaultValue()))
                 .map(key -> key.path() + " (from " + settings.sourceOf(key) + ")")

@@ -85,7 +85,7 @@ public record AuthSettings(
 
     private ProviderRules providerRules() {
         return new ProviderRules(
-                Set.copyOf(List.of(issuer, ValueRule.splitList(issuer).get(0))), trustUserClaim);
+                Set.copyOf(List.of(issuer, ValueRule.splitList(issuer).getFirst())), trustUserClaim);
     }
 
     /**
@@ -100,7 +100,7 @@ public record AuthSettings(
 
     /** @throws IllegalArgumentException if a rule is invalid, which cannot happen once the settings are validated */
     public Rights defaultRights() {
-        if (defaultAllow.size() == 1 && defaultAllow.get(0).equalsIgnoreCase(NO_RIGHTS)) {
+        if (defaultAllow.size() == 1 && defaultAllow.getFirst().equalsIgnoreCase(NO_RIGHTS)) {
             return Rights.NONE;
         }
         // The list was split at every comma, also between the rights of one rule. An element without "=" therefore
@@ -108,7 +108,7 @@ public record AuthSettings(
         List<String> rules = new ArrayList<>();
         for (String element : defaultAllow) {
             boolean isNewRule = rules.isEmpty() || element.contains("=");
-            rules.add(isNewRule ? element : rules.remove(rules.size() - 1) + ',' + element);
+            rules.add(isNewRule ? element : rules.removeLast() + ',' + element);
         }
         return Rights.of(rules);
     }

@@ -59,6 +59,6 @@ public record HeapShares(long heapBytes) {
     /** The number of connections that fit into the rest of the heap. It is the default of {@code limits.connections}. */
     public int connections() {
         long restBytes = heapBytes - PROCESS_BYTES - stateBytes() - bufferBytes() - logBytes() - historyBytes();
-        return (int) Math.min(Integer.MAX_VALUE, Math.max(CONNECTIONS_MIN, restBytes / CONNECTION_BYTES));
+        return Math.clamp(restBytes / CONNECTION_BYTES, CONNECTIONS_MIN, Integer.MAX_VALUE);
     }
 }

@@ -89,49 +89,49 @@ record EffectHandler(
 
     private void handle(Effect effect, ClientSession session, int shard) {
         session.use().onUsed(shard);
-        if (effect instanceof Effect.Replied replied) {
-            replies.onReplied(session, shard, replied);
-        } else if (effect instanceof Effect.GrantChanged change) {
-            reports.onGrantChanged(session, shard, change);
-        } else if (effect instanceof Effect.RequestForbidden forbidden) {
-            replies.onForbidden(session, forbidden);
-        } else if (effect instanceof Effect.NotAccepted refusal) {
-            session.shards().onRefusal(shard);
-            replies.onNotAccepted(session, refusal);
-        } else if (effect instanceof Effect.LockLost lost) {
-            subscriptions.beforeReply(session, lost.loss().channel());
-            session.delivery().sendLockLost(lost.loss());
-            if (session.isConnected()) {
-                sessions.countLeftovers(session);
+        switch (effect) {
+            case Effect.Replied replied -> replies.onReplied(session, shard, replied);
+            case Effect.GrantChanged change -> reports.onGrantChanged(session, shard, change);
+            case Effect.RequestForbidden forbidden -> replies.onForbidden(session, forbidden);
+            case Effect.NotAccepted refusal -> {
+                session.shards().onRefusal(shard);
+                replies.onNotAccepted(session, refusal);
             }
-        } else if (effect instanceof Effect.LockEnding ending) {
-            subscriptions.beforeReply(session, ending.channel());
-            session.delivery().sendEnding(ending);
-        } else if (effect instanceof Effect.LockWanted wanted) {
-            sendUpdate(session, wanted.channel(), wanted.queue().lockName(), wanted);
-        } else if (effect instanceof Effect.SessionEvent event) {
-            subscriptions.beforeReply(session, event.channel());
-            session.delivery().sendIfConnected(FrameWriter.event(event));
-        } else if (effect instanceof Effect.PositionReported reported) {
-            QueueView.WaiterPosition position = reported.position();
-            sendUpdate(session, position.channel(), position.lockName(), position);
-        } else if (effect instanceof Effect.Resumed resumed) {
-            reports.onResumed(session, shard, resumed);
-            if (!session.isConnected()) {
-                sessions.countLeftovers(session);
+            case Effect.LockLost lost -> {
+                subscriptions.beforeReply(session, lost.loss().channel());
+                session.delivery().sendLockLost(lost.loss());
+                if (session.isConnected()) {
+                    sessions.countLeftovers(session);
+                }
             }
-        } else if (effect instanceof Effect.SessionForgotten) {
-            session.shards().onForgotten(shard);
-        } else if (effect instanceof Effect.SessionLoggedOut loggedOut) {
-            reports.onLoggedOut(session, shard, loggedOut);
-        } else if (effect instanceof Effect.OfflineApplied applied) {
-            reports.onOfflineApplied(session, shard, applied);
-        } else if (effect instanceof Effect.SessionTransferred moved) {
-            reports.onNotOnline(session, shard, new Caller(session.id(), moved.epoch(), 0), moved.newEpoch(), "");
-        } else if (effect instanceof Effect.SessionNotOnline refusal) {
-            reports.onNotOnline(session, shard, refusal.caller(), refusal.knownEpoch(), refusal.knownGateway());
-        } else {
-            throw new IllegalArgumentException("no handler for " + effect.getClass());
+            case Effect.LockEnding ending -> {
+                subscriptions.beforeReply(session, ending.channel());
+                session.delivery().sendEnding(ending);
+            }
+            case Effect.LockWanted wanted ->
+                sendUpdate(session, wanted.channel(), wanted.queue().lockName(), wanted);
+            case Effect.SessionEvent event -> {
+                subscriptions.beforeReply(session, event.channel());
+                session.delivery().sendIfConnected(FrameWriter.event(event));
+            }
+            case Effect.PositionReported reported -> {
+                QueueView.WaiterPosition position = reported.position();
+                sendUpdate(session, position.channel(), position.lockName(), position);
+            }
+            case Effect.Resumed resumed -> {
+                reports.onResumed(session, shard, resumed);
+                if (!session.isConnected()) {
+                    sessions.countLeftovers(session);
+                }
+            }
+            case Effect.SessionForgotten _ -> session.shards().onForgotten(shard);
+            case Effect.SessionLoggedOut loggedOut -> reports.onLoggedOut(session, shard, loggedOut);
+            case Effect.OfflineApplied applied -> reports.onOfflineApplied(session, shard, applied);
+            case Effect.SessionTransferred moved ->
+                reports.onNotOnline(session, shard, new Caller(session.id(), moved.epoch(), 0), moved.newEpoch(), "");
+            case Effect.SessionNotOnline refusal ->
+                reports.onNotOnline(session, shard, refusal.caller(), refusal.knownEpoch(), refusal.knownGateway());
+            default -> throw new IllegalArgumentException("no handler for " + effect.getClass());
         }
     }
 

@@ -457,7 +457,7 @@ final class Login implements PendingLogin {
      * carries the login token's limits.
      */
     private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
-        QueuedRequest first = places.get(0);
+        QueuedRequest first = places.getFirst();
         List<String> lockNames = places.stream().map(QueuedRequest::lockName).toList();
         Request.AcquireLock acquire = new Request.AcquireLock(
                 first.channel(),

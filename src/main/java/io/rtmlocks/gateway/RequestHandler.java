@@ -198,7 +198,8 @@ record RequestHandler(
                 fail(ErrorCode.OUTCOME_UNKNOWN, reason, null, () -> subscriptions.onOutcomeUnknown(session, pending));
             }
 
-            /** Sends the error reply, unless the request is no longer pending or the session has left the request's connection. */
+            // Sends the error reply, unless the request is no longer pending or the session has left the request's
+            // connection.
             private void fail(ErrorCode code, String reason, @Nullable ErrorCause cause, Runnable afterReply) {
                 connection.socket().runOrClose(() -> {
                     if (session.isConnectedBy(connection.socket())

@@ -149,7 +149,7 @@ final class SessionReplies {
      */
     private void sendTicket(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
         ChannelKey channel = stampedReply.reply().channel();
-        LockView lock = ((Reply.LockList) stampedReply.reply()).locks().get(0);
+        LockView lock = ((Reply.LockList) stampedReply.reply()).locks().getFirst();
         long utcMillis = stampedReply.utcMillis();
         String refusal = tickets.refusal(lock);
         if (refusal != null) {

@@ -202,7 +202,7 @@ final class ShardCalls {
     /** @return the user who has sent a call; empty if it has ended */
     private String senderOf(String sessionId) {
         List<Attempt> attempts = attemptsBySession.get(sessionId);
-        return attempts == null ? "" : attempts.get(0).senderId;
+        return attempts == null ? "" : attempts.getFirst().senderId;
     }
 
     private List<Attempt> all() {
@@ -234,16 +234,16 @@ final class ShardCalls {
 
     /** Ignores effects that are for no pending call. */
     void onEffect(Effect effect) {
-        if (effect instanceof Effect.Replied replied && attemptsBySession.containsKey(replied.sessionId())) {
-            onReplied(replied);
-        } else if (effect instanceof Effect.NotAccepted refusal) {
-            Shortage shortage = Shortage.of(refusal);
-            admission.onNotAccepted(senderOf(refusal.sessionId()), shortage);
-            onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.cause);
-        } else if (effect instanceof Effect.SessionTransferred transferred) {
-            onTransferred(transferred);
-        } else if (effect instanceof Effect.OfflineApplied applied) {
-            onOfflineApplied(applied);
+        switch (effect) {
+            case Effect.Replied replied when attemptsBySession.containsKey(replied.sessionId()) -> onReplied(replied);
+            case Effect.NotAccepted refusal -> {
+                Shortage shortage = Shortage.of(refusal);
+                admission.onNotAccepted(senderOf(refusal.sessionId()), shortage);
+                onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.cause);
+            }
+            case Effect.SessionTransferred transferred -> onTransferred(transferred);
+            case Effect.OfflineApplied applied -> onOfflineApplied(applied);
+            default -> {}
         }
     }
 

@@ -243,7 +243,7 @@ final class SignOuts {
     void sweep(long nowMillis) {
         sync.sweep();
         while (!waitingLogins.isEmpty()
-                && (nowMillis - waitingLogins.get(0).sinceMillis >= Times.DELIVERY_MILLIS
+                && (nowMillis - waitingLogins.getFirst().sinceMillis >= Times.DELIVERY_MILLIS
                         || shardSender.isCutOff(nowMillis))) {
             String reason = "this node has not reached the cluster yet: log in at another node, or try again later";
             waitingLogins.remove(0).loaded.fail(new LoginRefusedException(ErrorCode.UNAVAILABLE, reason));

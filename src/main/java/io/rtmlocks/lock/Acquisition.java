@@ -89,7 +89,7 @@ final class Acquisition {
         Lock moderated = find(lock -> lock.limits.isModerated());
         Rejection misuse = moderated == null ? null : Moderation.refusalOf(request, moderated, session);
         if (!newLocks.isEmpty() && !request.newLock().create()) {
-            reject(newLocks.get(0), Rejection.noSuchLock(newLocks.get(0).name()));
+            reject(newLocks.getFirst(), Rejection.noSuchLock(newLocks.getFirst().name()));
         } else if (moderated != null && misuse != null) {
             reject(moderated, misuse);
         } else if (overLimit != null) {
@@ -201,7 +201,7 @@ final class Acquisition {
             grants.forEach(grant -> grant.renew(request.terms(), context.requestId(), context));
             Reply reply = request.hasList()
                     ? grantedReply(grants, true, 0, context)
-                    : grants.get(0).repeatedReply(context);
+                    : grants.getFirst().repeatedReply(context);
             context.reply(session, reply);
         }
     }
@@ -283,7 +283,7 @@ final class Acquisition {
     }
 
     static Reply grantedReply(List<Grant> grants, boolean hasList, long waitedMillis, ApplyContext context) {
-        Grant first = grants.get(0);
+        Grant first = grants.getFirst();
         if (first.tenure == Tenure.LEASED) {
             return new Leases(context).view(grants);
         }

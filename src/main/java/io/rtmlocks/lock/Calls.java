@@ -172,18 +172,17 @@ final class Calls {
     }
 
     private Reply repeat(CallOutcome outcome) {
-        if (outcome instanceof CallOutcome.Refused refused) {
-            return new Reply.Rejected(request.operation(), request.channel(), refused.lockName(), refused.rejection());
-        } else if (outcome instanceof CallOutcome.LeaseEnded ended) {
-            return Reply.Rejected.of(request, ended.toRejection());
-        } else if (outcome instanceof CallOutcome.Written written) {
-            return written.toReply(request);
-        } else if (outcome instanceof CallOutcome.Replied replied) {
-            return replied.reply();
-        }
-        return request instanceof Lease.Extend
-                ? new Leases(context).repeat(request, null)
-                : new Reply.LocksReleased(request.channel());
+        return switch (outcome) {
+            case CallOutcome.Refused refused ->
+                new Reply.Rejected(request.operation(), request.channel(), refused.lockName(), refused.rejection());
+            case CallOutcome.LeaseEnded ended -> Reply.Rejected.of(request, ended.toRejection());
+            case CallOutcome.Written written -> written.toReply(request);
+            case CallOutcome.Replied replied -> replied.reply();
+            default ->
+                request instanceof Lease.Extend
+                        ? new Leases(context).repeat(request, null)
+                        : new Reply.LocksReleased(request.channel());
+        };
     }
 
     /**

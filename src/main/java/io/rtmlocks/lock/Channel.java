@@ -128,6 +128,7 @@ final class Channel {
     }
 
     /** Updates the {@link StateLedger} after a change to the storage, or to the user who is charged for the channel itself. */
+    @SuppressWarnings("ReferenceEquality") // a write replaces the map
     void recount() {
         if (countedItems != metadata.items()) {
             countItemsOnlyIn(metadata.items(), countedItems, 1);

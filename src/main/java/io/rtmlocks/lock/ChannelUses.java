@@ -148,7 +148,7 @@ public final class ChannelUses {
     }
 
     private static long precisionOf(ExpirySettings.Rule rule) {
-        return Math.max(PRECISION_MILLIS_MIN, Math.min(PRECISION_MILLIS_MAX, rule.unusedMillis() / PRECISION_DIVISOR));
+        return Math.clamp(rule.unusedMillis() / PRECISION_DIVISOR, PRECISION_MILLIS_MIN, PRECISION_MILLIS_MAX);
     }
 
     /** Whether a rule matches the channel, and the channel has been unused for the time of every rule that matches. */

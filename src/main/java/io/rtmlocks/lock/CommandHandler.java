@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Executes each kind of command. A client's request is executed at most once. It is refused if it comes from an earlier connection of its
  * session, which the table recognizes by an outdated epoch.
  */
-final class CommandHandler implements Command.Visitor {
+final class CommandHandler {
 
     private final LockTable table;
     private final Sessions sessions;
@@ -33,9 +33,32 @@ final class CommandHandler implements Command.Visitor {
         this.context = context;
     }
 
+    void handle(Command command) {
+        switch (command) {
+            case Command.ClientRequest request -> clientRequest(request);
+            case Command.SessionOnline online -> sessionOnline(online);
+            case Command.SessionOffline offline -> sessionOffline(offline);
+            case Command.SessionLogout logout -> sessionLogout(logout);
+            case Command.ForgetSession forget -> sessions.forget(forget, context);
+            case Command.FindSessions search -> findSessions(search);
+            case Command.ReadChannel read -> readChannel(read);
+            case Command.WaitForbidden forbidden -> waitForbidden(forbidden);
+            case Command.UserBlocked blocked -> userBlocked(blocked);
+            case Command.Tick _ -> tick();
+            case Command.LeaderChanged changed -> leaderChanged(changed);
+            case Command.LimitsChanged changed -> setLimits(changed.limits());
+            case Command.QuotaChanged changed -> quotaChanged(changed);
+            case Command.VersionRaised raised -> versionRaised(raised);
+            case Command.SkipsConfirmed confirmed -> table.skipped.confirm(confirmed);
+            case Command.WebhookDelivered delivered -> table.journal().onDelivered(delivered);
+            case Command.WebhookSkipped skipped -> table.journal().onSkipped(skipped);
+            case Command.ChannelsUsed used -> used.channels().forEach(key -> ChannelUses.markUsed(key, context));
+            case Command.ChannelsExpired expired -> channelsExpired(expired);
+        }
+    }
+
     /** Executes a new request. A retry gets the cached reply instead. */
-    @Override
-    public void clientRequest(Command.ClientRequest command) {
+    private void clientRequest(Command.ClientRequest command) {
         Caller caller = command.caller();
         Request request = command.request();
         if (command.call() != null) {
@@ -140,8 +163,7 @@ final class CommandHandler implements Command.Visitor {
         context.send(session, requestId, context.stamp(reply));
     }
 
-    @Override
-    public void sessionOnline(Command.SessionOnline command) {
+    private void sessionOnline(Command.SessionOnline command) {
         if (table.blocks.isMissedBy(command, context.moment.utcMillis())) {
             context.effects.add(sessions.sessionNotOnline(new Caller(command.sessionId(), command.epoch(), 0)));
         } else {
@@ -149,41 +171,31 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    @Override
-    public void sessionOffline(Command.SessionOffline command) {
+    private void sessionOffline(Command.SessionOffline command) {
         sessions.offline(command, context);
         context.effects.add(sessions.offlineApplied(command.sessionId(), command.epoch()));
     }
 
-    @Override
-    public void sessionLogout(Command.SessionLogout command) {
+    private void sessionLogout(Command.SessionLogout command) {
         sessions.logout(command, context);
         context.effects.add(sessions.offlineApplied(command.sessionId(), command.epoch()));
     }
 
-    @Override
-    public void forgetSession(Command.ForgetSession command) {
-        sessions.forget(command, context);
-    }
-
-    @Override
-    public void findSessions(Command.FindSessions command) {
+    private void findSessions(Command.FindSessions command) {
         List<String> known = command.sessionIds().stream()
                 .filter(id -> sessions.get(id) != null)
                 .toList();
         context.effects.add(new Effect.SessionsFound(command.search(), known));
     }
 
-    @Override
-    public void readChannel(Command.ReadChannel command) {
+    private void readChannel(Command.ReadChannel command) {
         Effect.SubscriptionStarted snapshot = context.channels
                 .getOrNew(command.kinds().channel())
                 .snapshot(command.kinds(), null, 0, command.withEmptyQueues(), context);
         context.effects.add(new Effect.ChannelRead(command, snapshot, context.moment.monotonicMillis(), 0, false));
     }
 
-    @Override
-    public void waitForbidden(Command.WaitForbidden command) {
+    private void waitForbidden(Command.WaitForbidden command) {
         Session session = sessions.get(command.caller().sessionId());
         long requestId = command.caller().requestId();
         if (session == null || session.epoch != command.caller().epoch()) {
@@ -206,15 +218,13 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    @Override
-    public void userBlocked(Command.UserBlocked command) {
+    private void userBlocked(Command.UserBlocked command) {
         if (table.blocks.merge(command.block()) && command.block().tokens() != null) {
             Eviction.ofUser(command.block(), sessions, context);
         }
     }
 
-    @Override
-    public void tick(Command.Tick command) {
+    private void tick() {
         int deadlinesMax = table.skipped.beginTick(context.limits);
         for (int i = 0; i < deadlinesMax; i++) {
             Deadline due = table.deadlines.pollDue(context.moment.monotonicMillis());
@@ -230,20 +240,13 @@ final class CommandHandler implements Command.Visitor {
      * possibly before it has applied the whole log. Its own journal settings might remove entries or webhooks that are still wanted, so
      * they are merged with the table's current settings instead of replacing them. For the same reason, the rules of expiry stay.
      */
-    @Override
-    public void leaderChanged(Command.LeaderChanged command) {
+    private void leaderChanged(Command.LeaderChanged command) {
         TableLimits limits = command.limits().withExpiry(table.limits.expiry());
         setLimits(limits.withJournal(JournalSettings.union(limits.journal(), table.limits.journal())));
         new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
     }
 
-    @Override
-    public void limitsChanged(Command.LimitsChanged command) {
-        setLimits(command.limits());
-    }
-
-    @Override
-    public void quotaChanged(Command.QuotaChanged command) {
+    private void quotaChanged(Command.QuotaChanged command) {
         table.ledger.setQuota(command.quota());
         table.channels.evictExcessEmpty(table.limits);
         sessions.replies.trimAll(context);
@@ -257,36 +260,14 @@ final class CommandHandler implements Command.Visitor {
         table.channels.evictExcessEmpty(newLimits);
     }
 
-    @Override
-    public void versionRaised(Command.VersionRaised command) {
+    private void versionRaised(Command.VersionRaised command) {
         table.raiseVersion(command.version());
         if (!context.knows(FormatVersion.LAST_USE) && command.version() >= FormatVersion.LAST_USE) {
             table.uses.begin(context.moment);
         }
     }
 
-    @Override
-    public void skipsConfirmed(Command.SkipsConfirmed command) {
-        table.skipped.confirm(command);
-    }
-
-    @Override
-    public void webhookDelivered(Command.WebhookDelivered command) {
-        table.journal().onDelivered(command);
-    }
-
-    @Override
-    public void webhookSkipped(Command.WebhookSkipped command) {
-        table.journal().onSkipped(command);
-    }
-
-    @Override
-    public void channelsUsed(Command.ChannelsUsed command) {
-        command.channels().forEach(key -> ChannelUses.markUsed(key, context));
-    }
-
-    @Override
-    public void channelsExpired(Command.ChannelsExpired command) {
+    private void channelsExpired(Command.ChannelsExpired command) {
         for (ChannelKey key : command.channels()) {
             Channel channel = table.channels.getNonEmpty(key);
             if (channel != null

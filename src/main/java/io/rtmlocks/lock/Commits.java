@@ -21,8 +21,8 @@ final class Commits {
      * @param caller the session that gets the reply
      */
     static void apply(Commit commit, List<Grant> grants, Session caller, ApplyContext context) {
-        Session author = grants.get(0).session;
-        Channel channel = grants.get(0).lock.channel();
+        Session author = grants.getFirst().session;
+        Channel channel = grants.getFirst().lock.channel();
         Grant shared = grants.stream()
                 .filter(grant -> grant.terms.isShared())
                 .findFirst()

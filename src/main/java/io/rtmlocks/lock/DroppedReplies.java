@@ -41,7 +41,7 @@ public final class DroppedReplies {
             return;
         }
         long nowMillis = context.moment.monotonicMillis();
-        long endMillis = replies.get(replies.size() - 1).repliedAtMillis() + context.limits.replyRetentionMillis();
+        long endMillis = replies.getLast().repliedAtMillis() + context.limits.replyRetentionMillis();
         if (endMillis > nowMillis) {
             long upToId = Math.max(session.replyCache.highestCachedRequestId(), upToId(session.id, nowMillis));
             add(new Entry(session.id, session.userId, upToId, endMillis));

@@ -54,7 +54,7 @@ record Leases(ApplyContext context) {
     }
 
     private void commit(List<Grant> grants, Commit commit, Session caller) {
-        Session holder = grants.get(0).session;
+        Session holder = grants.getFirst().session;
         Commits.apply(commit, grants, caller, context);
         // The lease had all its locks before the commit, so any recorded losses are for locks that the commit itself
         // has removed. Discard them, so that the lease is not reported as having lost a lock.
@@ -115,7 +115,7 @@ record Leases(ApplyContext context) {
     private static List<Grant> grantsOf(@Nullable Session holder, Request request) {
         List<Grant> grants = holder == null ? List.of() : holder.presentGrants();
         boolean isMeant = !grants.isEmpty()
-                && grants.get(0).lock.channelKey().equals(request.channel())
+                && grants.getFirst().lock.channelKey().equals(request.channel())
                 && (!(request instanceof Request.OfLease named)
                         || named.leaseId().equals(leaseOf(grants).id()));
         return isMeant ? grants : List.of();
@@ -126,11 +126,11 @@ record Leases(ApplyContext context) {
     }
 
     private static Lease leaseOf(List<Grant> grants) {
-        return Objects.requireNonNull(grants.get(0).terms.lease());
+        return Objects.requireNonNull(grants.getFirst().terms.lease());
     }
 
     Lease.View view(List<Grant> grants) {
-        Grant first = grants.get(0);
+        Grant first = grants.getFirst();
         return new Lease.View(
                 first.lock.channelKey(),
                 first.session.userId,

@@ -133,7 +133,7 @@ public final class LockTable {
     /** Answers a {@linkplain Command#isReadOnly read} as {@link #apply} would, but needs no index in the log. */
     public List<Effect> read(Moment moment, Command command) {
         ApplyContext context = new ApplyContext(command, moment, this);
-        command.accept(new CommandHandler(this, context));
+        new CommandHandler(this, context).handle(command);
         return context.effects;
     }
 
@@ -148,7 +148,11 @@ public final class LockTable {
             skipped.add(command, this, context);
         }
         boolean isRefused = isSkipped || skipped.isRefused(command, this, moment);
-        command.accept(isRefused ? new SkipHandler(this, context) : new CommandHandler(this, context));
+        if (isRefused) {
+            new SkipHandler(this, context).handle(command);
+        } else {
+            new CommandHandler(this, context).handle(command);
+        }
         ledger.unused.removeExcess(limits, context);
         context.finish();
         if (!isRefused) {
@@ -369,7 +373,7 @@ public final class LockTable {
         }
         long views = 0;
         for (Lock lock : channel.locks.values()) {
-            views += Math.max(1, Math.min(lock.grants.size(), Grants.VISIBLE_MAX));
+            views += Math.clamp(lock.grants.size(), 1, Grants.VISIBLE_MAX);
             views += list.withQueue() ? Math.min(lock.queue.size(), LockView.QUEUE_SHOWN_MAX) : 0;
         }
         return LockView.BYTES * views;

@@ -81,7 +81,8 @@ final class Releases {
             revoked.forEach(grant -> grant.sendLoss(LockEvent.Cause.REVOKED, context));
             context.reply(
                     session,
-                    new Reply.Revoked(lock.channelKey(), lock.name(), revoked.get(0).session.userId, revoked.size()));
+                    new Reply.Revoked(
+                            lock.channelKey(), lock.name(), revoked.getFirst().session.userId, revoked.size()));
             revoked.forEach(grant -> lock.endOwnership(grant, null, LockEvent.Cause.REVOKED, session.userId, context));
         }
     }

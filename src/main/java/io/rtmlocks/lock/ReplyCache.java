@@ -115,7 +115,7 @@ final class ReplyCache {
             dropped.add(removeOldest());
         }
         addMarkerFor(dropped);
-        return dropped;
+        return List.copyOf(dropped);
     }
 
     /** Like {@link #put}, but leaves no marker. The commands of formats before {@code FormatVersion.RETRIES_ONCE} need this. */
@@ -182,7 +182,7 @@ final class ReplyCache {
         }
         oldestRow = row(-1);
         size++;
-        writeRow(oldestRow, dropped.get(dropped.size() - 1).toMarker(highestId));
+        writeRow(oldestRow, dropped.getLast().toMarker(highestId));
         if (rowsById != null) {
             rowsById.putIfAbsent(highestId, oldestRow);
         }
@@ -416,6 +416,7 @@ final class ReplyCache {
     }
 
     /** Skips the write if the cell already has this reference, as it usually does, to avoid the garbage collector's write barrier. */
+    @SuppressWarnings("ReferenceEquality")
     private void setReference(int row, int column, Object reference) {
         if (reference(row, column) != reference) {
             references[row * REFERENCES_PER_ROW + column] = reference;

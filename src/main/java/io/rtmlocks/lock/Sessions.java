@@ -281,7 +281,7 @@ final class Sessions {
     private void endAttempt(Session session, long epoch, ApplyContext context) {
         List<Call.Attempt> others = otherAttemptsWithout(epoch, session);
         if (epoch == session.epoch) {
-            Call.Attempt latest = others.remove(others.size() - 1);
+            Call.Attempt latest = others.removeLast();
             goOnline(session, latest.epoch(), latest.gateway(), context);
         }
         session.otherAttempts = List.copyOf(others);

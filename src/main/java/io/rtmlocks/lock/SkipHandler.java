@@ -29,7 +29,7 @@ import io.rtmlocks.lock.version.FormatVersion;
  * <p>Formats before {@value FormatVersion#RECORDED_SKIPS} cannot record that a command was skipped. In those formats, the error reply has
  * no cause and is not cached, and a skipped tick changes nothing.
  */
-final class SkipHandler implements Command.Visitor {
+final class SkipHandler {
 
     private final LockTable table;
     private final ApplyContext context;
@@ -41,8 +41,37 @@ final class SkipHandler implements Command.Visitor {
         this.isRecorded = !context.replay.forgetsSkips();
     }
 
-    @Override
-    public void clientRequest(Command.ClientRequest command) {
+    void handle(Command command) {
+        switch (command) {
+            case Command.ClientRequest request -> clientRequest(request);
+            case Command.UserBlocked blocked -> {
+                var _ = table.blocks.merge(blocked.block());
+            }
+            case Command.Tick _ -> {
+                if (isRecorded) {
+                    table.skipped.skipTick(context);
+                }
+            }
+            case Command.LeaderChanged _ -> new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
+            case Command.VersionRaised _, Command.SkipsConfirmed _ ->
+                new CommandHandler(table, context).handle(command);
+            case Command.SessionOnline _,
+                    Command.SessionOffline _,
+                    Command.SessionLogout _,
+                    Command.ForgetSession _,
+                    Command.FindSessions _,
+                    Command.ReadChannel _,
+                    Command.WaitForbidden _,
+                    Command.LimitsChanged _,
+                    Command.QuotaChanged _,
+                    Command.WebhookDelivered _,
+                    Command.WebhookSkipped _,
+                    Command.ChannelsUsed _,
+                    Command.ChannelsExpired _ -> {}
+        }
+    }
+
+    private void clientRequest(Command.ClientRequest command) {
         Caller caller = command.caller();
         if (command.call() != null) {
             new Calls(command, command.call(), context).skip();
@@ -53,7 +82,7 @@ final class SkipHandler implements Command.Visitor {
         boolean isKnownId =
                 session != null && command.isDeduplicated() && session.replyCache.get(caller.requestId()) != null;
         if (session == null || (isKnownId && context.replay.executesSomeSkippedRequests())) {
-            handler.clientRequest(command);
+            handler.handle(command);
             return;
         }
         boolean isAnswered = isKnownId && handler.answerWithoutExecuting(command, session);
@@ -65,71 +94,5 @@ final class SkipHandler implements Command.Visitor {
                 context.send(session, caller.requestId(), context.stamp(reply));
             }
         }
-    }
-
-    @Override
-    public void sessionOnline(Command.SessionOnline command) {}
-
-    @Override
-    public void sessionOffline(Command.SessionOffline command) {}
-
-    @Override
-    public void sessionLogout(Command.SessionLogout command) {}
-
-    @Override
-    public void forgetSession(Command.ForgetSession command) {}
-
-    @Override
-    public void findSessions(Command.FindSessions command) {}
-
-    @Override
-    public void readChannel(Command.ReadChannel command) {}
-
-    @Override
-    public void waitForbidden(Command.WaitForbidden command) {}
-
-    @Override
-    public void userBlocked(Command.UserBlocked command) {
-        var _ = table.blocks.merge(command.block());
-    }
-
-    @Override
-    public void tick(Command.Tick command) {
-        if (isRecorded) {
-            table.skipped.skipTick(context);
-        }
-    }
-
-    @Override
-    public void leaderChanged(Command.LeaderChanged command) {
-        new LeaderClockChange(table, context.moment.monotonicMillis()).apply();
-    }
-
-    @Override
-    public void limitsChanged(Command.LimitsChanged command) {}
-
-    @Override
-    public void quotaChanged(Command.QuotaChanged command) {}
-
-    @Override
-    public void webhookDelivered(Command.WebhookDelivered command) {}
-
-    @Override
-    public void webhookSkipped(Command.WebhookSkipped command) {}
-
-    @Override
-    public void channelsUsed(Command.ChannelsUsed command) {}
-
-    @Override
-    public void channelsExpired(Command.ChannelsExpired command) {}
-
-    @Override
-    public void versionRaised(Command.VersionRaised command) {
-        new CommandHandler(table, context).versionRaised(command);
-    }
-
-    @Override
-    public void skipsConfirmed(Command.SkipsConfirmed command) {
-        table.skipped.confirm(command);
     }
 }

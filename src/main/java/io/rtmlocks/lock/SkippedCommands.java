@@ -107,7 +107,7 @@ public final class SkippedCommands {
         if (isOutOfStep) {
             return 0;
         }
-        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.get(0);
+        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.getFirst();
     }
 
     /** The command that makes every replica skip what this table has skipped. */
@@ -205,7 +205,7 @@ public final class SkippedCommands {
         List<Snapshot.DeadlineState> due =
                 context.deadlines.due(context.moment.monotonicMillis(), beginTick(context.limits));
         if (due.size() == 1) {
-            context.deadlines.suspend(due.get(0));
+            context.deadlines.suspend(due.getFirst());
         } else {
             singleDeadlineTicks = due.size();
         }

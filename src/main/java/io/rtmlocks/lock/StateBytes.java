@@ -165,20 +165,19 @@ public final class StateBytes {
 
     static long of(CallRecord record) {
         long bytes = CALL_RECORD + TextBytes.of(record.id()) + TextBytes.of(record.userId());
-        if (record.outcome() instanceof CallOutcome.Refused refused) {
-            Rejection.Detail detail = refused.rejection().detail();
-            return bytes
-                    + optional(refused.lockName())
-                    + optional(refused.rejection().reason())
-                    + (detail == null ? 0 : of(detail));
-        } else if (record.outcome() instanceof CallOutcome.Replied replied) {
-            return bytes + of(replied.reply());
-        } else if (record.outcome() instanceof CallOutcome.Written written && written.revision() != null) {
-            return bytes + of(written.revision());
-        }
-        return record.outcome() instanceof CallOutcome.LeaseEnded ended
-                ? bytes + optional(ended.lostLockName())
-                : bytes;
+        return bytes
+                + switch (record.outcome()) {
+                    case CallOutcome.Refused refused -> {
+                        Rejection.Detail detail = refused.rejection().detail();
+                        yield optional(refused.lockName())
+                                + optional(refused.rejection().reason())
+                                + (detail == null ? 0 : of(detail));
+                    }
+                    case CallOutcome.Replied replied -> of(replied.reply());
+                    case CallOutcome.Written written when written.revision() != null -> of(written.revision());
+                    case CallOutcome.LeaseEnded ended -> optional(ended.lostLockName());
+                    default -> 0;
+                };
     }
 
     /** The overhead of each user's account in {@link CallRecords}. */

@@ -59,9 +59,9 @@ final class UserSearch implements Search {
     private Described holdingsOf(String userId) {
         List<Session> own = table.sessions.ofUser(userId);
         List<Session> delegated = table.sessions.delegatedBy(userId);
-        int locks = (own.isEmpty() ? 0 : own.get(0).usage.locks)
+        int locks = (own.isEmpty() ? 0 : own.getFirst().usage.locks)
                 + delegated.stream().mapToInt(lease -> lease.ownedLocks.size()).sum();
-        int waiters = (own.isEmpty() ? 0 : own.get(0).usage.waiters)
+        int waiters = (own.isEmpty() ? 0 : own.getFirst().usage.waiters)
                 + delegated.stream().mapToInt(lease -> lease.waiters.size()).sum();
         long bytes = table.ledger.bytesOf(userId);
         return out -> out.text("userId", userId)

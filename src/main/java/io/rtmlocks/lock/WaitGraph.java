@@ -4,6 +4,7 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.LockView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -212,7 +213,7 @@ final class WaitGraph {
                 deadlocks.put(waiter, firstGrants.computeIfAbsent(room, key -> firstGrant(room, isStuckOn)));
             }
         });
-        return deadlocks;
+        return Collections.unmodifiableMap(deadlocks);
     }
 
     private static Grant firstGrant(Room room, BiPredicate<Node, Node> isStuckOn) {

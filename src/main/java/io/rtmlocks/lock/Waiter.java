@@ -62,7 +62,7 @@ final class Waiter {
 
     Waiter(Session session, List<Lock> locks, boolean hasList, long requestId, Moment since, GrantTerms terms) {
         this.session = session;
-        this.lock = locks.get(0);
+        this.lock = locks.getFirst();
         this.locks = locks;
         this.hasList = hasList;
         this.requestId = requestId;

@@ -110,7 +110,7 @@ public final class DataRestore {
                 sourceId = id;
             }
         }
-        StoredNode first = nodes.get(0);
+        StoredNode first = nodes.getFirst();
         for (StoredNode other : nodes.subList(1, nodes.size())) {
             requireSameCluster(first, other);
         }

@@ -81,14 +81,14 @@ public final class DevNodes {
                     "The nodes reach each other at the ports %d to %d and %d to %d.",
                     clusterPort(0),
                     clusterPort(size - 1),
-                    configs.get(0).cluster().busPort(),
+                    configs.getFirst().cluster().busPort(),
                     configs.get(size - 1).cluster().busPort()));
         }
         if (!ignoredVariables().isEmpty()) {
             hints.add("Clients need no login token. To check tokens with " + String.join(" and ", ignoredVariables())
                     + ", set RTM_AUTH_MODE=jwt.");
         }
-        AuthSettings auth = configs.get(0).auth();
+        AuthSettings auth = configs.getFirst().auth();
         if (auth.mode() == AuthSettings.Mode.JWT && auth.keysUrl().isEmpty()) {
             hints.addAll(loginHints());
         }

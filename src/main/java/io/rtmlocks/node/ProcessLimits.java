@@ -64,7 +64,7 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     }
 
     private static int withinCap(long loops) {
-        return (int) Math.max(1, Math.min(loops, EVENT_LOOPS_MAX));
+        return Math.clamp(loops, 1, EVENT_LOOPS_MAX);
     }
 
     /** The limit for connections of clients: the configured one, or a lower one if descriptors are short. */

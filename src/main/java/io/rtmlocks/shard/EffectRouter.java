@@ -79,41 +79,51 @@ final class EffectRouter {
 
     private void route(Effect effect) {
         String gateway = Objects.requireNonNullElse(effect.gateway(), originGateway);
-        if (effect instanceof Effect.Replied) {
-            collect(gateway, effect);
-            if (!gateway.equals(originGateway)) {
-                collecting.priorityGateways.add(gateway);
+        switch (effect) {
+            case Effect.Replied _ -> {
+                collect(gateway, effect);
+                if (!gateway.equals(originGateway)) {
+                    collecting.priorityGateways.add(gateway);
+                }
             }
-        } else if (effect instanceof Effect.ChannelEvent published) {
-            Effect.Published event = published.event();
-            for (String subscribed : subscribedGateways.gatewaysOf(event.channel(), event.kind())) {
-                collect(subscribed, effect);
+            case Effect.ChannelEvent published -> {
+                Effect.Published event = published.event();
+                for (String subscribed : subscribedGateways.gatewaysOf(event.channel(), event.kind())) {
+                    collect(subscribed, effect);
+                }
             }
-        } else if (effect instanceof Effect.ChannelRemoved removed) {
-            subscribedGateways.gatewaysOf(removed.channel()).forEach(subscribed -> collect(subscribed, effect));
-        } else if (effect instanceof Effect.LockLost) {
-            collect(gateway, effect);
-            lockLostBarrier.onLockLost(gateway);
-        } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
-            subscribedGateways.add(snapshot, gateway);
-            collect(gateway, effect);
-        } else if (effect instanceof Effect.ChannelRead answer) {
-            subscribedGateways.add(answer.snapshot(), gateway);
-            collect(gateway, subscribedGateways.reduce(answer));
-        } else if (effect instanceof Effect.OfflineApplied && !gateway.equals(originGateway)) {
-            // One gateway has taken the session offline, but the table had it on another. That happens when both took
-            // the session over at once. Tell both, so that whichever still has the client reports it online again.
-            collect(originGateway, effect);
-            collect(gateway, effect);
-        } else if (effect instanceof Effect.PositionReported reported) {
-            queueNotifier.onPositionReported(reported.position());
-        } else if (effect instanceof Effect.QueueChanged changed) {
-            queueNotifier.onQueueChanged(changed);
-        } else if (effect instanceof Effect.Resumed resumed) {
-            collect(gateway, effect);
-            queueNotifier.onResumed(resumed);
-        } else if (!(effect instanceof Effect.HoldEnded)) {
-            collect(gateway, effect);
+            case Effect.ChannelRemoved removed ->
+                subscribedGateways.gatewaysOf(removed.channel()).forEach(subscribed -> collect(subscribed, effect));
+            case Effect.LockLost _ -> {
+                collect(gateway, effect);
+                lockLostBarrier.onLockLost(gateway);
+            }
+            case Effect.SubscriptionStarted snapshot -> {
+                subscribedGateways.add(snapshot, gateway);
+                collect(gateway, effect);
+            }
+            case Effect.ChannelRead answer -> {
+                subscribedGateways.add(answer.snapshot(), gateway);
+                collect(gateway, subscribedGateways.reduce(answer));
+            }
+            case Effect.OfflineApplied _
+            when !gateway.equals(originGateway) -> {
+                // One gateway has taken the session offline, but the table had it on another. That happens when
+                // both took the session over at once. Tell both, so that whichever still has the client reports it
+                // online again.
+                collect(originGateway, effect);
+                collect(gateway, effect);
+            }
+            case Effect.PositionReported reported -> queueNotifier.onPositionReported(reported.position());
+            case Effect.QueueChanged changed -> queueNotifier.onQueueChanged(changed);
+            case Effect.Resumed resumed -> {
+                collect(gateway, effect);
+                queueNotifier.onResumed(resumed);
+            }
+            case Effect.HoldEnded _ -> {
+                // Only the shard's own history and meters need it.
+            }
+            default -> collect(gateway, effect);
         }
     }
 

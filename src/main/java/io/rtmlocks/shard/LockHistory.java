@@ -55,17 +55,20 @@ public final class LockHistory {
     void addPublished(List<Effect> effects) {
         Effect.ChannelRemoved removal = null;
         for (Effect effect : effects) {
-            if (effect instanceof Effect.LockEventPublished published) {
-                LockEvent event = published.event();
-                add(event, recordsOf(event.channel(), event.lockName()).events, LockHistory::bytesOf);
-            } else if (effect instanceof Effect.HoldEnded ended) {
-                Hold hold = ended.hold();
-                add(hold, recordsOf(hold.channel(), hold.lockName()).holds, LockHistory::bytesOf);
-                if (removal != null && removal.channel().equals(hold.channel())) {
-                    addLoss(hold, removal);
+            switch (effect) {
+                case Effect.LockEventPublished published -> {
+                    LockEvent event = published.event();
+                    add(event, recordsOf(event.channel(), event.lockName()).events, LockHistory::bytesOf);
                 }
-            } else if (effect instanceof Effect.ChannelRemoved removed) {
-                removal = removed;
+                case Effect.HoldEnded ended -> {
+                    Hold hold = ended.hold();
+                    add(hold, recordsOf(hold.channel(), hold.lockName()).holds, LockHistory::bytesOf);
+                    if (removal != null && removal.channel().equals(hold.channel())) {
+                        addLoss(hold, removal);
+                    }
+                }
+                case Effect.ChannelRemoved removed -> removal = removed;
+                default -> {}
             }
         }
     }

@@ -67,12 +67,11 @@ public final class ShardMeters {
     void count(Moment moment, List<Effect> effects) {
         logCommands.increment();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Replied replied) {
-                count(replied.stampedReply(), moment);
-            } else if (effect instanceof Effect.LockEventPublished published) {
-                count(published.event());
-            } else if (effect instanceof Effect.HoldEnded ended) {
-                holdTimes.record(ended.hold().heldMillis(), TimeUnit.MILLISECONDS);
+            switch (effect) {
+                case Effect.Replied replied -> count(replied.stampedReply(), moment);
+                case Effect.LockEventPublished published -> count(published.event());
+                case Effect.HoldEnded ended -> holdTimes.record(ended.hold().heldMillis(), TimeUnit.MILLISECONDS);
+                default -> {}
             }
         }
     }

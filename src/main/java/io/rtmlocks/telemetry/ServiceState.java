@@ -106,7 +106,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
     }
 
     public Status status() {
-        return problems.isEmpty() ? Status.READY : problems.get(0).condition.status;
+        return problems.isEmpty() ? Status.READY : problems.getFirst().condition.status;
     }
 
     /** Whether the node is ready. That includes {@link Status#LIMITED}, in which it serves clients but may not grant locks. */
@@ -121,7 +121,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
 
     /** The reason for the worst problem, or an empty string if there is no problem. */
     public String reason() {
-        return problems.isEmpty() ? "" : problems.get(0).reason;
+        return problems.isEmpty() ? "" : problems.getFirst().reason;
     }
 
     public boolean has(Condition condition) {

@@ -38,25 +38,25 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
      * here are ignored, because the in-memory service has only one gateway, no disk, and rights that never change.
      */
     private void sendTo(MemorySession session, Effect effect) {
-        if (effect instanceof Effect.Replied replied) {
-            reply(session, replied);
-        } else if (effect instanceof Effect.LockLost lost) {
-            session.deliver(FrameWriter.event(lost.loss()));
-        } else if (effect instanceof Effect.SessionEvent event) {
-            session.deliver(FrameWriter.event(event));
-        } else if (effect instanceof Effect.PositionReported reported) {
-            session.deliver(FrameWriter.event(reported.position()));
-        } else if (effect instanceof Effect.SubscriptionStarted snapshot) {
-            FrameWriter.snapshots(snapshot).forEach(session::deliver);
-        } else if (effect instanceof Effect.GrantChanged change) {
-            if (change.isHeld()) {
-                session.grants.add(change.grant());
-            } else {
-                session.grants.remove(change.grant());
+        switch (effect) {
+            case Effect.Replied replied -> reply(session, replied);
+            case Effect.LockLost lost -> session.deliver(FrameWriter.event(lost.loss()));
+            case Effect.SessionEvent event -> session.deliver(FrameWriter.event(event));
+            case Effect.PositionReported reported -> session.deliver(FrameWriter.event(reported.position()));
+            case Effect.SubscriptionStarted snapshot ->
+                FrameWriter.snapshots(snapshot).forEach(session::deliver);
+            case Effect.GrantChanged change -> {
+                if (change.isHeld()) {
+                    session.grants.add(change.grant());
+                } else {
+                    session.grants.remove(change.grant());
+                }
             }
-        } else if (effect instanceof Effect.Resumed resumed) {
-            session.grants.clear();
-            resumed.heldLocks().forEach(held -> session.grants.add(held.grant()));
+            case Effect.Resumed resumed -> {
+                session.grants.clear();
+                resumed.heldLocks().forEach(held -> session.grants.add(held.grant()));
+            }
+            default -> {}
         }
     }
 
@@ -77,7 +77,7 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
     }
 
     private String ticketFrame(long requestId, ChannelKey channel, Reply.LockList reply) {
-        LockView lock = reply.locks().get(0);
+        LockView lock = reply.locks().getFirst();
         String refusal = TicketLifetime.refusal(lock);
         if (refusal != null) {
             return FrameWriter.failure(

@@ -31,7 +31,7 @@ final class TestClock {
 
     private final Deque<Runnable> tasks = new ArrayDeque<>();
     private final TreeSet<Timer> timers =
-            new TreeSet<>(Comparator.comparing(Timer::atMillis).thenComparing(Timer::number));
+            new TreeSet<>(Comparator.comparingLong(Timer::atMillis).thenComparingLong(Timer::number));
     private final long startUtcMillis = System.currentTimeMillis();
     private long elapsedMillis;
     private long lastNumber;

@@ -186,7 +186,7 @@ public final class CallFields {
                 && names.size() == 1
                 && !values.containsKey(LOCK_NAME.name())) {
             values.remove(LOCK_NAMES.name());
-            values.put(LOCK_NAME.name(), names.get(0));
+            values.put(LOCK_NAME.name(), names.getFirst());
         }
         return values;
     }

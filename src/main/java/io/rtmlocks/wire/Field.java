@@ -68,7 +68,7 @@ public record Field(
         if (isList()) {
             return new ArrayList<>(texts);
         }
-        String text = texts.get(0);
+        String text = texts.getFirst();
         if (type instanceof FieldType.Range && FieldType.DIGITS.matcher(text).matches()) {
             return Long.valueOf(text);
         }

@@ -3,7 +3,6 @@ package io.rtmlocks.wire;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the errors for one request. Each error carries the request's id and operation. */
@@ -26,16 +25,14 @@ interface FrameErrors {
     }
 
     private static String describe(@Nullable Object value) {
-        if (value instanceof String text) {
-            return text.length() > SHOWN_LENGTH_MAX ? "a long string" : "the string \"" + text + '"';
-        }
-        if (value instanceof List<?> list) {
-            return list.isEmpty() ? "an empty list" : "a list";
-        }
-        if (value instanceof Unusable unusable) {
-            return unusable.description();
-        }
-        return value instanceof Map ? "an object" : Objects.toString(value, "missing");
+        return switch (value) {
+            case null -> "missing";
+            case String text -> text.length() > SHOWN_LENGTH_MAX ? "a long string" : "the string \"" + text + '"';
+            case List<?> list -> list.isEmpty() ? "an empty list" : "a list";
+            case Map<?, ?> _ -> "an object";
+            case Unusable unusable -> unusable.description();
+            default -> value.toString();
+        };
     }
 
     /** An error that counts as a protocol violation, such as a value of the wrong type. See {@link BadFrameException}. */

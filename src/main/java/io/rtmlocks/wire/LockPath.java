@@ -45,7 +45,7 @@ public final class LockPath {
      */
     public static LockPattern pattern(String path) {
         List<String> parts = split(path);
-        return new LockPattern(Glob.parse(parts.get(0)), parts.size() == 1 ? Glob.ANY : Glob.parse(parts.get(1)));
+        return new LockPattern(Glob.parse(parts.getFirst()), parts.size() == 1 ? Glob.ANY : Glob.parse(parts.get(1)));
     }
 
     private static int indexOfSlash(String path, int from) {

@@ -82,7 +82,7 @@ final class PackedList {
             json.writeObjectFieldStart("same");
             for (int field = 0; field < names.size(); field++) {
                 List<Object> column = columnOf(field);
-                Object first = column.get(0);
+                Object first = column.getFirst();
                 // Repeat a nested object or list for each row, even if all are equal. Otherwise the decoded rows
                 // would share one mutable value.
                 if (first instanceof JsonText.Value || !column.stream().allMatch(first::equals)) {

@@ -190,7 +190,7 @@ public final class RequestFrame {
 
     /** @return how many locks the request is about, for rate limits: at least 1, and no more than a valid list has */
     public int lockCount() {
-        return Math.max(1, Math.min(fields.list(LOCK_NAMES).size(), RequestFields.LOCK_NAMES_MAX));
+        return Math.clamp(fields.list(LOCK_NAMES).size(), 1, RequestFields.LOCK_NAMES_MAX);
     }
 
     /** How many items of storage the frame names, whether or not they are valid. A field that the operation ignores does not count. */
@@ -372,6 +372,6 @@ public final class RequestFrame {
 
     /** For a request with a list of locks, the first name of the list is used as the request's lock name. */
     private String firstLockName() {
-        return fields.has(LOCK_NAMES) ? fields.list(LOCK_NAMES).get(0).toString() : lockName();
+        return fields.has(LOCK_NAMES) ? fields.list(LOCK_NAMES).getFirst().toString() : lockName();
     }
 }

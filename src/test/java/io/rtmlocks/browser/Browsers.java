@@ -99,7 +99,7 @@ public final class Browsers {
 
     /** The arguments of a whole Chromium without a window. */
     public static List<String> headlessArguments() {
-        var _ = "--disable-features=" + String.join(",", UNUSED_FEATURES);
+        String unused = "--disable-features=" + String.join(",", UNUSED_FEATURES);
         return Stream.concat(
                         Stream.of("--headless=new", "--window-size=500,400", "--force-prefers-reduced-motion", unused),
                         LAUNCH_ARGUMENTS.stream())

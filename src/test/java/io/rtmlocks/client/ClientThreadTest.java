@@ -178,7 +178,7 @@ class ClientThreadTest {
         }
     }
 
-    /** The executors of Java 17 and 21 order their tasks by the difference of their times, which must not overflow (JDK-8338765). */
+    /** Times are compared by their difference, which must not overflow. */
     @Test
     void longestTimeout_isOrderedAfterAnOverdueTask() {
         long overdueNanos = -TimeUnit.HOURS.toNanos(1);

@@ -94,7 +94,7 @@ class WaitsTest {
         }
     }
 
-    /** On Java 25, such a pool answers every attempt to block with an interrupt. */
+    /** Such a pool answers every attempt to block with an interrupt. */
     @Test
     void threadOfAStoppedPool_waitsWithoutSpinning() throws Exception {
         ForkJoinPool pool = new ForkJoinPool(1);

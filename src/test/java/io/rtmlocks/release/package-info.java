@@ -6,7 +6,7 @@
  * {@code Suite} run only in {@code .ci/deep}. All tests that start nodes as processes use the Java runtime of the archive.
  *
  * <ul>
- *   <li>The source archive: the deep parts {@code release}, {@code jdk17}, {@code jdk21} and {@code jdk25}.
+ *   <li>The source archive: the deep parts {@code release} and {@code readme}.
  *   <li>{@code rtm-locks.jar}: {@code JarSmokeIT}.
  *   <li>The archive with its launcher: {@code ArchiveIT}, and the tests that start nodes as processes.
  *   <li>{@code rtm-locks-client.jar}, {@code rtm-locks-testing.jar}: {@code JarIT}, with a program for each.

@@ -55,7 +55,7 @@ public final class NativeCommand {
         }
         builder.environment().putAll(variables);
         // Where a program's name has an equals sign, env would take it for a variable.
-        boolean canUnblock = isPosix && !command.get(0).contains("=") && isUnblockingSupported();
+        boolean canUnblock = isPosix && !command.getFirst().contains("=") && isUnblockingSupported();
         return builder.command(canUnblock ? unblocked(command) : command);
     }
 
@@ -85,7 +85,7 @@ public final class NativeCommand {
         assigned.keySet().removeIf(SHELL_VARIABLE.asMatchPredicate());
         assigned.putAll(variables);
         assigned.forEach((name, value) -> appendQuoted(line, name + '=' + value));
-        if (command.get(0).contains("=")) {
+        if (command.getFirst().contains("=")) {
             line.append(" sh -c 'exec \"$@\"' sh");
         }
         command.forEach(argument -> appendQuoted(line, argument));

@@ -80,8 +80,7 @@ public final class ProcessSignals {
         /** Ends this process at once. After Ctrl-C, it dies by the signal, so that a calling shell script stops too. */
         public void endProcess() {
             if (isFromKeyboard) {
-                var _ =
-                        setHandler(kind, type -> type.getField("SIG_DFL").get(null));
+                var _ = setHandler(kind, type -> type.getField("SIG_DFL").get(null));
                 send(kind, List.of(ProcessHandle.current().pid()));
             }
             Runtime.getRuntime().halt(exitStatus());
@@ -117,8 +116,7 @@ public final class ProcessSignals {
     /** Ignores every signal in {@link Kind} from now on. */
     static void ignoreAll() {
         for (Kind kind : Kind.values()) {
-            var _ =
-                    setHandler(kind, type -> type.getField("SIG_IGN").get(null));
+            var _ = setHandler(kind, type -> type.getField("SIG_IGN").get(null));
         }
     }
 

@@ -92,7 +92,7 @@ public final class WatchdogProcess {
         List<String> fields = List.of(announcement.split(" "));
         List<byte[]> marks =
                 fields.stream().skip(1).map(HexFormat.of()::parseHex).toList();
-        new WatchdogProcess(new ProcessFamily(marks)).watch(orders, Duration.parse(fields.get(0)));
+        new WatchdogProcess(new ProcessFamily(marks)).watch(orders, Duration.parse(fields.getFirst()));
     }
 
     private void watch(BufferedReader orders, Duration graceMax) throws InterruptedException {

@@ -53,7 +53,7 @@ final class LockActions {
             if (locks.isEmpty()) {
                 throw new Problem(ErrorCode.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
             }
-            return Response.of(locks.get(0));
+            return Response.of(locks.getFirst());
         });
     }
 

@@ -92,7 +92,7 @@ record Route(String method, List<String> template, Http fields, Action action) {
             if (texts.size() > 1 && (field == null || !field.isList())) {
                 throw new Problem(ErrorCode.MALFORMED, "the query has '" + name + "' more than once");
             }
-            values.put(name, field == null ? texts.get(0) : field.fromQuery(texts));
+            values.put(name, field == null ? texts.getFirst() : field.fromQuery(texts));
         });
         return values;
     }

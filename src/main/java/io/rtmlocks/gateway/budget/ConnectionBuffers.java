@@ -9,7 +9,6 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
-import io.netty.util.concurrent.Future;
 import io.rtmlocks.telemetry.FailureScope;
 import java.util.ArrayDeque;
 import java.util.Objects;

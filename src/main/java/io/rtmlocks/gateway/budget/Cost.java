@@ -107,7 +107,7 @@ public final class Cost {
      * has many subscribers. The cost still limits how much one user can send to each subscriber.
      */
     public static int ofEvent(long bytes, int receivers) {
-        return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));
+        return ofBytesOut(bytes * Math.clamp(receivers, 1, RECEIVERS_MAX));
     }
 
     /** The extra cost for the size of a reply or snapshot. */

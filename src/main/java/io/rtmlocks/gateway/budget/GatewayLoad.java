@@ -229,7 +229,7 @@ public final class GatewayLoad {
     /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */
     public void onTick(long lateMillis) {
         lateTicks = lateMillis > LATE_MILLIS ? Math.min(LATE_TICKS_MIN, lateTicks + 1) : 0;
-        if (node.gateways.get(0) == this) {
+        if (node.gateways.getFirst() == this) {
             node.channelsOfTick.clear();
         }
         long nowMillis = monotonicMillis.getAsLong();

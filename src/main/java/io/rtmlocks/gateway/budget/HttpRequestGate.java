@@ -16,7 +16,6 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -296,7 +295,6 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     }
 
     private void later(long millis, Runnable action) {
-        var _ =
-                context.executor().schedule(() -> FailureScope.TASK.run(action), millis, TimeUnit.MILLISECONDS);
+        var _ = context.executor().schedule(() -> FailureScope.TASK.run(action), millis, TimeUnit.MILLISECONDS);
     }
 }

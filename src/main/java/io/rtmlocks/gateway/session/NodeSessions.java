@@ -101,7 +101,7 @@ public final class NodeSessions {
     /** @return null if no gateway of this node has the session, or the credential is outdated */
     synchronized @Nullable String gatewayOf(Credential credential) {
         List<String> gateways = gatewaysByCredential.get(credential);
-        return gateways == null ? null : gateways.get(gateways.size() - 1);
+        return gateways == null ? null : gateways.getLast();
     }
 
     /**

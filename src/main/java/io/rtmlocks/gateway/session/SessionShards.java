@@ -321,7 +321,7 @@ public final class SessionShards {
 
     /** Stops waiting, unless the wait with this action has already ended or been replaced. */
     public void stopAwaiting(Runnable awaitingAction) {
-        if (wait != null && awaitingAction == wait.onAllReplied) {
+        if (wait != null && awaitingAction.equals(wait.onAllReplied)) {
             stopAwaiting();
         }
     }

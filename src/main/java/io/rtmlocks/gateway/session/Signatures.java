@@ -22,7 +22,7 @@ public final class Signatures {
 
     /** @return the signature in base64url */
     public String sign(byte[] content) {
-        return sign(content, macs.get(0));
+        return sign(content, macs.getFirst());
     }
 
     public boolean isValid(byte[] content, String signature) {

@@ -170,7 +170,7 @@ public final class ClientServer {
         }
         MultiMap headers = request.response().headers().set(HttpHeaders.VARY, "Origin");
         if (originPolicy.isAllowed(origins, request.getHeader(HttpHeaders.HOST), request.isSSL())) {
-            headers.set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origins.get(0))
+            headers.set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, origins.getFirst())
                     .set(HttpHeaders.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
         } else {
             headers.set(HttpHeaders.ACCESS_CONTROL_ALLOW_ORIGIN, "*");

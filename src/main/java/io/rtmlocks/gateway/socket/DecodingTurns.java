@@ -50,7 +50,7 @@ final class DecodingTurns {
 
     private void nextTurn() {
         isTurnScheduled = false;
-        leftNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, nanos.getAsLong() - lastEndNanos));
+        leftNanos = Math.clamp(nanos.getAsLong() - lastEndNanos, TURN_NANOS_MIN, TURN_NANOS_MAX);
         proceed();
     }
 }

@@ -95,7 +95,7 @@ public final class OriginPolicy {
         if (originHeaders.size() > 1) {
             return false;
         }
-        String text = originHeaders.get(0);
+        String text = originHeaders.getFirst();
         Origin origin = Origin.parse(text);
         if (origin == null) {
             return isNullAllowed && ORIGINS_OF_FILES.contains(text);

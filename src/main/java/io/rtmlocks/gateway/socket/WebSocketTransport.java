@@ -5,7 +5,6 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
-import io.netty.util.concurrent.Future;
 import io.rtmlocks.gateway.budget.ConnectionBuffers;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;

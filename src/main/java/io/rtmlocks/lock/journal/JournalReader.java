@@ -92,7 +92,7 @@ public final class JournalReader {
                 .filter(each ->
                         !query.lockName().isEmpty() || each.locks().lock().matchesAll())
                 .findFirst()
-                .orElse(coverages.get(coverages.size() - 1));
+                .orElse(coverages.getLast());
     }
 
     private void add(Hold hold) {

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Command {
 
-    void accept(Visitor visitor);
-
     /** The session that the command is about, or an empty string. */
     default String sessionId() {
         return "";
@@ -31,47 +29,6 @@ public sealed interface Command {
     /** Whether the command changes nothing, so that the leader can answer it without a log entry, see {@code LockTable.read}. */
     default boolean isReadOnly() {
         return false;
-    }
-
-    /** One method for each command. */
-    interface Visitor {
-        void clientRequest(ClientRequest command);
-
-        void sessionOnline(SessionOnline command);
-
-        void sessionOffline(SessionOffline command);
-
-        void sessionLogout(SessionLogout command);
-
-        void forgetSession(ForgetSession command);
-
-        void findSessions(FindSessions command);
-
-        void readChannel(ReadChannel command);
-
-        void waitForbidden(WaitForbidden command);
-
-        void userBlocked(UserBlocked command);
-
-        void tick(Tick command);
-
-        void leaderChanged(LeaderChanged command);
-
-        void limitsChanged(LimitsChanged command);
-
-        void quotaChanged(QuotaChanged command);
-
-        void versionRaised(VersionRaised command);
-
-        void skipsConfirmed(SkipsConfirmed command);
-
-        void webhookDelivered(WebhookDelivered command);
-
-        void webhookSkipped(WebhookSkipped command);
-
-        void channelsUsed(ChannelsUsed command);
-
-        void channelsExpired(ChannelsExpired command);
     }
 
     /**
@@ -112,11 +69,6 @@ public sealed interface Command {
         public String sessionId() {
             return caller.sessionId();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.clientRequest(this);
-        }
     }
 
     /**
@@ -143,11 +95,6 @@ public sealed interface Command {
         public SessionOnline withVerdicts(List<WaitForbidden> newVerdicts) {
             return new SessionOnline(sessionId, epoch, userId, gateway, newVerdicts, blockStampMillis);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sessionOnline(this);
-        }
     }
 
     /**
@@ -168,11 +115,6 @@ public sealed interface Command {
         public SessionOffline forVersion(int version) {
             return version >= FormatVersion.RETURN_TIME ? this : new SessionOffline(sessionId, epoch);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sessionOffline(this);
-        }
     }
 
     /**
@@ -189,11 +131,6 @@ public sealed interface Command {
         public SessionLogout(String sessionId, long epoch) {
             this(sessionId, epoch, null);
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.sessionLogout(this);
-        }
     }
 
     /**
@@ -201,13 +138,7 @@ public sealed interface Command {
      * online in this epoch, and has neither a lock nor a wait. The gateway announces the session again before its next request.
      */
     @Since(22)
-    record ForgetSession(String sessionId, long epoch) implements Command {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.forgetSession(this);
-        }
-    }
+    record ForgetSession(String sessionId, long epoch) implements Command {}
 
     /**
      * Asks which of these sessions the shard knows. When a client resumes its session at a new gateway, that gateway must learn which
@@ -221,11 +152,6 @@ public sealed interface Command {
         @Override
         public boolean isReadOnly() {
             return true;
-        }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.findSessions(this);
         }
     }
 
@@ -246,11 +172,6 @@ public sealed interface Command {
         public boolean isReadOnly() {
             return true;
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.readChannel(this);
-        }
     }
 
     /**
@@ -268,58 +189,27 @@ public sealed interface Command {
         public String sessionId() {
             return caller.sessionId();
         }
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.waitForbidden(this);
-        }
     }
 
     /** Signs a user out, which ends all their sessions, locks and waits, or lifts a user's block. Repeating the command changes nothing. */
     @Since(15)
-    record UserBlocked(UserBlock block) implements Command {
-
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.userBlocked(this);
-        }
-    }
+    record UserBlocked(UserBlock block) implements Command {}
 
     /** Runs the deadlines that are due, the earliest first. */
-    record Tick() implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.tick(this);
-        }
-    }
+    record Tick() implements Command {}
 
     /** The settings have changed, and these limits apply from now on. */
-    record LimitsChanged(TableLimits limits) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.limitsChanged(this);
-        }
-    }
+    record LimitsChanged(TableLimits limits) implements Command {}
 
     /** The table's share of the state budget has changed. State that exceeds the new share is kept. */
     @Since(15)
-    record QuotaChanged(StateQuota quota) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.quotaChanged(this);
-        }
-    }
+    record QuotaChanged(StateQuota quota) implements Command {}
 
     /**
      * Every node of the cluster supports this {@link io.rtmlocks.lock.version.FormatVersion}, so the table may now use what that version
      * adds.
      */
-    record VersionRaised(int version) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.versionRaised(this);
-        }
-    }
+    record VersionRaised(int version) implements Command {}
 
     /**
      * The leader has skipped the commands with these indexes, because they threw. Every replica must do the same, see {@code
@@ -328,12 +218,7 @@ public sealed interface Command {
      * @param checksum a checksum over the indexes of all commands that the leader's table has ever skipped
      */
     @Since(14)
-    record SkipsConfirmed(List<Long> indexes, long checksum) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.skipsConfirmed(this);
-        }
-    }
+    record SkipsConfirmed(List<Long> indexes, long checksum) implements Command {}
 
     /**
      * A webhook has received all its {@code Journal} entries up to this number. Repeating the command changes nothing.
@@ -341,49 +226,24 @@ public sealed interface Command {
      * @param gapSeq the {@code seq} of the last {@code WebhookBacklog.Gap} of which the receiver was told, 0 for none
      */
     @Since(15)
-    record WebhookDelivered(String webhook, long seq, long gapSeq) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.webhookDelivered(this);
-        }
-    }
+    record WebhookDelivered(String webhook, long seq, long gapSeq) implements Command {}
 
     /** An operator has given up delivering this entry of the {@code Journal} to a webhook. Repeating it changes nothing. */
     @Since(16)
-    record WebhookSkipped(String webhook, long seq) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.webhookSkipped(this);
-        }
-    }
+    record WebhookSkipped(String webhook, long seq) implements Command {}
 
     /** These channels have subscribers, of whom only the leader knows. See {@code ChannelUses}. */
     @Since(22)
-    record ChannelsUsed(List<ChannelKey> channels) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.channelsUsed(this);
-        }
-    }
+    record ChannelsUsed(List<ChannelKey> channels) implements Command {}
 
     /** The leader has found these channels expired. The table removes those that still are. */
     @Since(22)
-    record ChannelsExpired(List<ChannelKey> channels) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.channelsExpired(this);
-        }
-    }
+    record ChannelsExpired(List<ChannelKey> channels) implements Command {}
 
     /**
      * The first command of each leader: from now on, every replica uses that leader's clock and limits.
      *
      * <p>{@code LeaderClockChange} says what happens to countdowns. Locks, waiters and items that exceed the new limits are kept.
      */
-    record LeaderChanged(TableLimits limits) implements Command {
-        @Override
-        public void accept(Visitor visitor) {
-            visitor.leaderChanged(this);
-        }
-    }
+    record LeaderChanged(TableLimits limits) implements Command {}
 }

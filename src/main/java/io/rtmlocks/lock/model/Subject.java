@@ -19,8 +19,9 @@ public record Subject(Operation operation, ChannelKey channel, String lockName) 
 
     /** The subject of the wait that ends with this reply. */
     public static Subject ofWait(Reply outcome) {
-        String lockName =
-                outcome instanceof Reply.LocksGranted list ? list.locks().get(0).lockName() : outcome.lockName();
+        String lockName = outcome instanceof Reply.LocksGranted list
+                ? list.locks().getFirst().lockName()
+                : outcome.lockName();
         return new Subject(Operation.ACQUIRE_LOCK, outcome.channel(), lockName);
     }
 

@@ -151,7 +151,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
     /** The field by which the list of users is sorted. */
     String userOrder() {
         checkQuery(List.of("sort", "limit"));
-        String order = Objects.requireNonNullElse(queryParameters.get("sort"), UserUsage.ORDERS.get(0));
+        String order = Objects.requireNonNullElse(queryParameters.get("sort"), UserUsage.ORDERS.getFirst());
         if (!UserUsage.ORDERS.contains(order)) {
             throw AdminException.badRequest("sort must be one of " + String.join(", ", UserUsage.ORDERS));
         }

@@ -207,7 +207,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
 
     /** The locks in a deadlock, those with the longest queues, and those that have been held longest, with waiters and at all. */
     Future<JsonObject> attention() {
-        Comparator<JsonObject> byQueue = Comparator.comparing(lock -> -lock.getInteger("waiters"));
+        Comparator<JsonObject> byQueue = Comparator.comparingInt(lock -> -lock.getInteger("waiters"));
         Comparator<JsonObject> byAge = Comparator.comparing(lock -> lock.getLong("since"));
         return queries.queryAll(NodeQuery.of(Kind.ATTENTION)).map(replies -> {
             Map<String, List<JsonObject>> lists =
@@ -453,7 +453,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     Future<JsonObject> actions() {
         return queries.queryAll(NodeQuery.of(Kind.ACTIONS)).map(replies -> {
             List<JsonObject> latest = replies.objects("actions")
-                    .sorted(Comparator.comparing((JsonObject action) -> -action.getLong("timestamp")))
+                    .sorted(Comparator.comparingLong((JsonObject action) -> -action.getLong("timestamp")))
                     .limit(AuditLog.ENTRIES_MAX)
                     .toList();
             return replies.ofNodes().addTo(JsonObject.of("actions", latest));

@@ -38,7 +38,7 @@ record LockActions(ClusterView cluster) {
                 throw refusal("nobody owns the lock");
             }
             if (owners.size() == 1) {
-                parameters.getMap().putIfAbsent("fencingToken", owners.get(0).fencingToken);
+                parameters.getMap().putIfAbsent("fencingToken", owners.getFirst().fencingToken);
             }
         }
         if (!leader.checksTokens() && parameters.remove("fencingToken") instanceof Number token) {
@@ -82,7 +82,7 @@ record LockActions(ClusterView cluster) {
         if (owners.isEmpty()) {
             return JsonObject.of("onlyIfFree", true);
         }
-        return leader.checksTokens() ? JsonObject.of("fencingToken", owners.get(0).fencingToken) : new JsonObject();
+        return leader.checksTokens() ? JsonObject.of("fencingToken", owners.getFirst().fencingToken) : new JsonObject();
     }
 
     private static JsonObject withLosers(JsonObject reply, JsonObject lock) {

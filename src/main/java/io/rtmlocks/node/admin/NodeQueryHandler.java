@@ -254,7 +254,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         List<Future<Future<JsonObject>>> replies = shards.callEach(shard -> shard == query.shard(), action);
         return replies.isEmpty()
                 ? Future.succeededFuture(new JsonObject())
-                : replies.get(0).compose(reply -> reply);
+                : replies.getFirst().compose(reply -> reply);
     }
 
     private Future<JsonObject> execute(NodeQuery query, Request request) {
@@ -305,7 +305,7 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
                         all.<List<String>>list().stream().flatMap(List::stream).toList())
                 .map(userIds -> userIds.isEmpty()
                         ? JsonObject.of("disconnected", 0)
-                        : JsonObject.of("disconnected", userIds.size(), "userId", userIds.get(0)));
+                        : JsonObject.of("disconnected", userIds.size(), "userId", userIds.getFirst()));
     }
 
     /** Matches all sessions of a user, or the session with an id. */

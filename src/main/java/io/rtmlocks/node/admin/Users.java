@@ -63,7 +63,7 @@ record Users(AdminNode node, NodeQueries queries) {
 
     private static List<JsonObject> first(Map<String, JsonObject> users, String order, int limit) {
         return users.values().stream()
-                .sorted(Comparator.comparing((JsonObject user) -> -user.getDouble(order))
+                .sorted(Comparator.comparingDouble((JsonObject user) -> -user.getDouble(order))
                         .thenComparing(user -> user.getString("userId")))
                 .limit(limit)
                 .toList();
@@ -232,6 +232,6 @@ record Users(AdminNode node, NodeQueries queries) {
 
     /** Any gateway will do, because they all know the same blocked users. */
     private GatewayUsers gateway() {
-        return node.gateways().get(0);
+        return node.gateways().getFirst();
     }
 }

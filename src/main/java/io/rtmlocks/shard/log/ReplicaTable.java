@@ -231,7 +231,7 @@ public final class ReplicaTable {
             return false;
         }
         long rebuildMillis = monotonicMillis.getAsLong() - failedAtMillis;
-        delayMillis = Math.min(DELAY_MILLIS_MAX, Math.max(DELAY_MILLIS_MIN, DELAY_PER_REBUILD_TIME * rebuildMillis));
+        delayMillis = Math.clamp(DELAY_PER_REBUILD_TIME * rebuildMillis, DELAY_MILLIS_MIN, DELAY_MILLIS_MAX);
         failedAtMillis = NONE;
         return true;
     }

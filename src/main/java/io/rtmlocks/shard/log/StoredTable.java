@@ -62,9 +62,7 @@ public final class StoredTable {
         }
         return new ReplayedTable(
                 table.snapshot(),
-                entries.isEmpty()
-                        ? Long.MAX_VALUE
-                        : entries.get(entries.size() - 1).moment().utcMillis());
+                entries.isEmpty() ? Long.MAX_VALUE : entries.getLast().moment().utcMillis());
     }
 
     /** The parts of a snapshot that was read from the disk. */

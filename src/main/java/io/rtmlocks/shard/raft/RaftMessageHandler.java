@@ -60,27 +60,20 @@ record RaftMessageHandler(
 
     /** Handles a message. Call it as soon as the message arrives, because how it is handled depends on the replica's current state. */
     void handle(RaftMessage message) {
-        if (message instanceof AppendEntriesRequest request) {
-            handle(request);
-        } else if (message instanceof AppendEntriesSuccessResponse response) {
-            spare.onResponse(response);
-            raft.node().handle(response);
-        } else if (message instanceof InstallSnapshotRequest offer) {
-            handle(offer);
-        } else if (message instanceof AppendRejection rejection) {
-            rejection.handle(raft);
-        } else if (message instanceof PreVoteResponse response && isTermStale(response)) {
-            raft.toFollower(response.getTerm());
-        } else if (message instanceof PreVoteResponse response) {
-            candidacy.handle(response);
-        } else if (message instanceof PreVoteRequest request) {
-            candidacy.handle(request);
-        } else if (message instanceof VoteRequest request) {
-            candidacy.handle(request);
-        } else if (message instanceof VoteResponse response) {
-            candidacy.handle(response);
-        } else {
-            raft.node().handle(message);
+        switch (message) {
+            case AppendEntriesRequest request -> handle(request);
+            case AppendEntriesSuccessResponse response -> {
+                spare.onResponse(response);
+                raft.node().handle(response);
+            }
+            case InstallSnapshotRequest offer -> handle(offer);
+            case AppendRejection rejection -> rejection.handle(raft);
+            case PreVoteResponse response when isTermStale(response) -> raft.toFollower(response.getTerm());
+            case PreVoteResponse response -> candidacy.handle(response);
+            case PreVoteRequest request -> candidacy.handle(request);
+            case VoteRequest request -> candidacy.handle(request);
+            case VoteResponse response -> candidacy.handle(response);
+            default -> raft.node().handle(message);
         }
     }
 

@@ -117,7 +117,7 @@ final class RaftStateStore implements RaftStore {
             return null;
         }
         List<byte[]> pieces = found.snapshotPieces();
-        RaftGroupMembersView members = RaftModelCodec.membersView(new BinaryReader(pieces.get(0)));
+        RaftGroupMembersView members = RaftModelCodec.membersView(new BinaryReader(pieces.getFirst()));
         List<SnapshotPart> parts = StoredTable.partsOf(pieces.subList(1, pieces.size()));
         return RaftModelCodec.snapshotEntry((int) snapshot.term(), snapshot.index(), parts, members);
     }

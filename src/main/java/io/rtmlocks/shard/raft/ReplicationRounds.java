@@ -66,7 +66,7 @@ final class ReplicationRounds {
 
     void onFinished(int finishedRound) {
         if (finishedRound == round && --unfinished == 0 && isNextRoundUrgent) {
-            waiting.get(0).executor.execute(() -> startAfter(finishedRound));
+            waiting.getFirst().executor.execute(() -> startAfter(finishedRound));
         }
     }
 

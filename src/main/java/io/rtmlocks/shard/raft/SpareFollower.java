@@ -125,7 +125,7 @@ final class SpareFollower {
         if (current == null) {
             return false;
         }
-        ReplicaEndpoint other = current.both.get(current.both.get(0).equals(follower) ? 1 : 0);
+        ReplicaEndpoint other = current.both.get(current.both.getFirst().equals(follower) ? 1 : 0);
         long commitIndex = raft.commitIndex();
         return other.node().equals(ports.rounds().fasterOf(current.pair))
                 && current.leader.matchIndexOf(other) >= commitIndex

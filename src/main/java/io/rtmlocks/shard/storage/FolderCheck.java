@@ -42,7 +42,7 @@ public record FolderCheck(
                     log, log.list().stream().filter(LogFile::isNumbered).toList());
             LogReader found = new LogReader(log, owner);
             if (!found.failedReads.isEmpty()) {
-                throw found.failedReads.get(0);
+                throw found.failedReads.getFirst();
             }
             return new FolderCheck(owner, List.copyOf(found.reports), found.contents, found.hidden);
         } catch (IOException e) {

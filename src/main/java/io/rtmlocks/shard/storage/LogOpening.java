@@ -43,7 +43,7 @@ final class LogOpening {
                 .forEach(report -> listener.warned(disk + "/" + report));
         found.failedReads.forEach(e -> listener.warned(disk + ": reading a snapshot failed and will be retried: " + e));
         List<Segment> segments = found.segments;
-        current = found.endOfLog == 0 ? null : open(segments.get(segments.size() - 1), found.synced, found.endOfLog);
+        current = found.endOfLog == 0 ? null : open(segments.getLast(), found.synced, found.endOfLog);
         // Delete files last, because an old snapshot is needed until the record that replaces it has been synced.
         deleteUnneeded();
     }

@@ -81,7 +81,7 @@ public record ShardContents(
         if (entries.isEmpty()) {
             return snapshot == null ? 0 : snapshot.term();
         }
-        return entries.get(entries.size() - 1).term();
+        return entries.getLast().term();
     }
 
     /** Whether this node has stored nothing for the shard. */

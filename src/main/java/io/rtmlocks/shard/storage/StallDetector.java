@@ -90,7 +90,7 @@ final class StallDetector {
         oldestBefore = oldest;
         idleChecks = oldest == NONE && lastCall.get() == lastCallBefore ? idleChecks + 1 : 0;
         lastCallBefore = lastCall.get();
-        waits = Math.max(0, Math.min(CHECKS_UNTIL_STALLED, waits + (isWaiting ? 1 : -1)));
+        waits = Math.clamp(waits + (isWaiting ? 1L : -1L), 0, CHECKS_UNTIL_STALLED);
         isStalled = isStalled ? waits > 0 : waits == CHECKS_UNTIL_STALLED;
         return isStalled;
     }

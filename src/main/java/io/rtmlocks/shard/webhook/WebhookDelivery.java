@@ -180,7 +180,7 @@ public final class WebhookDelivery {
     private WebhookMessage messageOf(List<JournalEntry> batch) {
         return batchSizeMax > 1
                 ? WebhookMessage.ofBatch(shard.number, batch)
-                : WebhookMessage.of(shard.number, batch.get(0));
+                : WebhookMessage.of(shard.number, batch.getFirst());
     }
 
     private void onDelivered(Object key, WebhookLane lane, int count) {

@@ -46,9 +46,10 @@ public record WebhookMessage(String id, String body) {
                 .<Described>map(entry -> out ->
                         out.text("id", idOf(shard, entry)).fieldsOf(entry.hold().asEvent()))
                 .toList();
-        JournalEntry last = entries.get(entries.size() - 1);
+        JournalEntry last = entries.getLast();
         return new WebhookMessage(
-                "batch_" + shard + '_' + last.utcMillis() + '_' + entries.get(0).seq() + '_' + last.seq(),
+                "batch_" + shard + '_' + last.utcMillis() + '_'
+                        + entries.getFirst().seq() + '_' + last.seq(),
                 FrameWriter.event(
                         Hold.event("batch", last.hold().changedUtcMillis(), out -> out.list("events", events))));
     }

@@ -42,11 +42,11 @@ final class AddressRace {
         if (winner.future().isComplete()) {
             return winner.future();
         }
-        Future<HttpClientRequest> first = Future.succeededFuture(addresses.get(0))
+        Future<HttpClientRequest> first = Future.succeededFuture(addresses.getFirst())
                 .compose(connect)
                 .onSuccess(request -> {
                     if (winner.tryComplete(request)) {
-                        lastWinner = addresses.get(0);
+                        lastWinner = addresses.getFirst();
                     } else {
                         request.exceptionHandler(closed -> {}).connection().close();
                     }

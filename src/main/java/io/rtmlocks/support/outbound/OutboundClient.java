@@ -198,7 +198,7 @@ public final class OutboundClient {
     private String reasonOf(Throwable failure) {
         List<Throwable> causes =
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
-        Throwable root = causes.get(causes.size() - 1);
+        Throwable root = causes.getLast();
         if (failure instanceof TimeoutException || failure instanceof ConnectTimeoutException) {
             return "there was no complete response within " + timeout.toMillis() + " ms";
         } else if (failure instanceof UnknownHostException) {

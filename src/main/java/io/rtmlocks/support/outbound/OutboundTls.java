@@ -156,7 +156,7 @@ public final class OutboundTls {
         Collection<List<?>> names = ((X509Certificate) session.getPeerCertificates()[0]).getSubjectAlternativeNames();
         if (names == null
                 || names.stream()
-                        .noneMatch(name -> name.get(0).equals(DNS_NAME)
+                        .noneMatch(name -> name.getFirst().equals(DNS_NAME)
                                 && url.host().equalsIgnoreCase(String.valueOf(name.get(1))))) {
             throw new SSLPeerUnverifiedException("the certificate has no subject alternative name " + url.host());
         }

@@ -63,7 +63,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
             throw new UnusablePemException(
                     certificateFile, "the certificate expired at " + credentials.expiresAt() + ": renew it");
         }
-        Instant validFrom = chain.get(0).getNotBefore().toInstant();
+        Instant validFrom = chain.getFirst().getNotBefore().toInstant();
         if (now.isBefore(validFrom)) {
             throw new UnusablePemException(
                     certificateFile,
@@ -97,7 +97,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
 
     /** The expiry of the certificate, not of its chain. */
     Instant expiresAt() {
-        return certificateChain.get(0).getNotAfter().toInstant();
+        return certificateChain.getFirst().getNotAfter().toInstant();
     }
 
     /** @throws UnusablePemException if the file contains no readable certificate */
@@ -145,7 +145,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
             signature.initSign(privateKey);
             signature.update(testData);
             byte[] signatureBytes = signature.sign();
-            signature.initVerify(certificateChain.get(0).getPublicKey());
+            signature.initVerify(certificateChain.getFirst().getPublicKey());
             signature.update(testData);
             return signature.verify(signatureBytes);
         } catch (GeneralSecurityException e) {
@@ -184,7 +184,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
 
     @Override
     public String toString() {
-        return "Credentials[" + certificateChain.get(0).getSubjectX500Principal() + ']';
+        return "Credentials[" + certificateChain.getFirst().getSubjectX500Principal() + ']';
     }
 
     private interface KeyStoreFiller {

@@ -166,7 +166,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         }
         present.stream()
                 .filter(each -> !ordered.contains(each))
-                .sorted(Comparator.comparing(Component::since))
+                .sorted(Comparator.comparingInt(Component::since))
                 .forEach(ordered::add);
         Class<?>[] types = ordered.stream().map(Component::plainType).toArray(Class<?>[]::new);
         int[] positions = present.stream().mapToInt(ordered::indexOf).toArray();

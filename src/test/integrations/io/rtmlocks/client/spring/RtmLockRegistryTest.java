@@ -91,7 +91,7 @@ class RtmLockRegistryTest {
     void manyKeys_displaceOnlyUnusedLocksThatWereObtainedLongAgo() {
         Lock held = registry.obtain("held");
         held.lock();
-        var _ = registry.obtain("unused");
+        Lock unused = registry.obtain("unused");
         Lock recent = registry.obtain("recent");
         for (int i = 0; i < 20_000; i++) {
             registry.obtain(i);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link Model} has the state. This class passes each command to its rule, and the rules reach each other through its fields.
  */
-public final class Oracle implements Command.Visitor {
+public final class Oracle implements CommandVisitor {
 
     /** The table's estimates of bytes, which the model does not repeat. */
     public interface Sizes {
@@ -95,7 +95,7 @@ public final class Oracle implements Command.Visitor {
         model.previousMoment = model.moment;
         model.moment = newMoment;
         List<ChannelKey> used = removals.usedBy(newCommand);
-        model.command.accept(this);
+        visit(newCommand);
         removals.markUsed(used);
         room.removeExcess();
         settlement.settle();

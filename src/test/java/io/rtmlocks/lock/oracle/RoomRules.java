@@ -77,7 +77,7 @@ final class RoomRules {
         }
         long bytesMax = model.budget.quota == null ? 0 : model.budget.quota.unusedLockBytesMax();
         for (; left > 0 && bytesMax > 0 && unusedBytes() > bytesMax; left--) {
-            var _ = unusedLocks();
+            List<ModelLock> unused = unusedLocks();
             Comparator<ModelLock> byCreator = Comparator.comparingLong(lock -> -unused.stream()
                     .filter(other -> other.creator.equals(lock.creator))
                     .count());
@@ -102,7 +102,7 @@ final class RoomRules {
 
     /** In the order in which their first locks became free. */
     private List<ChannelKey> unusedChannels() {
-        var _ = unusedLocks();
+        List<ModelLock> unused = unusedLocks();
         return unused.stream()
                 .filter(lock -> model.locksIn(lock.channel).get(0) == lock)
                 .map(lock -> lock.channel)
