@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
+import { DOC, inMemory } from "./support/in-memory.js";
 import { inWorld, standing } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
 
@@ -16,6 +17,14 @@ async function holding(world, options, reply) {
   await world.last.grant(world.last.expect("acquireLock"), 7, reply);
   return { page, rtm, grant: await acquired };
 }
+
+test("inNode_nothingGetsIntoTheStorageOfTheProcess", inMemory(async ({ advance, alice }) => {
+  const handle = lockHandle(alice, { ...DOC, load: () => ({ value: "" }), save: () => new Promise(() => {}) });
+  await advance(10);
+  handle.edit("private");
+  await advance(2000);
+  assert.deepEqual([handle.state.value, sessionStorage instanceof Storage, sessionStorage.length], ["private", true, 0]);
+}));
 
 test("prerenderedPage_connectsWhenItIsOpened_withTheSessionOfThePageBefore", inWorld(async (world) => {
   const { page } = await holding(world);

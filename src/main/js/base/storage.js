@@ -12,6 +12,13 @@ export const tryTo = (run) => {
   } catch {}
 };
 
+/** The tab's `sessionStorage`, if there is a tab. That of Node.js is left alone, because all requests of a server would share it. */
+export function tabStorage() {
+  const storage = tryTo(() => sessionStorage);
+  const isOfProcess = !globalThis.document && typeof Storage === "function" && storage instanceof Storage;
+  return isOfProcess ? undefined : storage;
+}
+
 /** Whether this page is in an iframe, where it shares `sessionStorage` with the tab's other pages of the same origin. */
 export const isInFrame = () => !!globalThis.window && globalThis.window !== globalThis.window.top;
 

@@ -16,7 +16,7 @@
  * separate from those of the top page.
  */
 import { startTimer } from "../base/clock.js";
-import { isInFrame, keysIn, tryTo } from "../base/storage.js";
+import { isInFrame, keysIn, tabStorage, tryTo } from "../base/storage.js";
 /** @import { Runtime } from "../base/internal.js" */
 
 /**
@@ -137,7 +137,7 @@ function prefixInFrame(storage, name) {
  */
 export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onReplaced, onOtherPage }) {
   const client = { modules: runningModules(), onReplaced };
-  const storage = tryTo(() => sessionStorage);
+  const storage = tabStorage();
   /** @type {string | undefined} */
   let resumeToken;
   /** Resumes the session that an unanswered login may have begun. @type {string | undefined} */
