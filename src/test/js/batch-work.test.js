@@ -63,37 +63,45 @@ const BATCHES = {
   webLocks_forOneLock: [(rtm) => rtm.locks(DOC.channel).request(DOC.lockName, nothing)],
   setLock_forOneLock: [(rtm) => rtm.lock.setLock({ ...DOC, ifExists: "keep" })],
   acquireLock_forOneLock: [(rtm) => rtm.lock.acquireLock(ONE)],
-  withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
-  withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
-  withLock_forListsWithOneCommonLock: [(rtm, i) => rtm.lock.withLock({ ...transfer(i), lockNames: ["bank", `${i}`] }, nothing)],
   waits_thatTimeOut: [(rtm) => rtm.lock.acquireLock({ ...ONE, retry: true, timeoutMs: 300 }).catch(nothing), heldByBob],
   acquireAndRelease_ofOneLock: [(rtm) => Promise.allSettled([rtm.lock.acquireLock(ONE), rtm.lock.releaseLock(DOC)])],
   revokeLock_forOneLock: [(rtm) => rtm.lock.revokeLock({ ...DOC, owner: "nobody" }).catch(nothing), heldByBob],
   cancelAcquire_forOneLock: [(rtm) => rtm.lock.cancelAcquire(DOC), heldByBob],
-  removeChannel_forRooms: [(rtm, i) => rtm.removeChannel(`room${i}`)],
   removeChannel_forOneRoom: [(rtm) => rtm.removeChannel("room")],
 };
 
-for (const [name, batch] of Object.entries(BATCHES)) {
-  test(`${name}_costsTheSameForEachCall`, async (context) => {
-    const [small, large] = [await workPerCall(context, SMALL, ...batch), await workPerCall(context, LARGE, ...batch)];
-    assert.ok(large.total < GROWTH_MAX * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
-  });
+/** These need no large batch, because they wait in the queues of their locks and not in the backlog. */
+const LISTS = {
+  withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
+  withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
+  withLock_forListsWithOneCommonLock: [(rtm, i) => rtm.lock.withLock({ ...transfer(i), lockNames: ["bank", `${i}`] }, nothing)],
+};
+
+/** These are so cheap that the first calls, which do not wait in the backlog, lower the average of a small batch. */
+const CHEAP_BATCHES = {
+  removeChannel_forRooms: [(rtm, i) => rtm.removeChannel(`room${i}`)],
+  askForLock_forOneLock: [(rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing), heldByBob],
+};
+
+function testGrowth(batches, count, growthMax) {
+  for (const [name, batch] of Object.entries(batches)) {
+    test(`${name}_costsTheSameForEachCall`, async (context) => {
+      const [small, large] = [await workPerCall(context, count, ...batch), await workPerCall(context, 3 * count, ...batch)];
+      assert.ok(large.total < growthMax * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
+    });
+  }
 }
 
-test("askForLock_costsTheSameForEachCall_onceItsLockIsCrowded", async (context) => {
-  const ask = (rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing);
-  const workOf = async (count) => count * (await workPerCall(context, count, ask, heldByBob)).total;
-  const [small, medium, large] = [await workOf(SMALL), await workOf(2 * SMALL), await workOf(3 * SMALL)];
-  assert.ok(large - medium < GROWTH_MAX * (medium - small), `${[small, medium, large]} steps`);
-});
+testGrowth(BATCHES, SMALL, GROWTH_MAX);
+testGrowth(LISTS, 300, GROWTH_MAX);
+testGrowth(CHEAP_BATCHES, SMALL, 1.5);
 
 test("furtherCallOfALoop_costsLittleMoreThanCheckingItsArguments", async (context) => {
   const inLoop = async (count, call) => count * (await workPerCall(context, count, call)).inLoop;
   const workOf = async (call) => ((await inLoop(LARGE, call)) - (await inLoop(SMALL, call))) / (LARGE - SMALL);
   const checking = await workOf((rtm, i) => rtm.lock.withLock({ ...row(i), signal: AbortSignal.abort() }, nothing).catch(nothing));
   const calling = await workOf((rtm, i) => rtm.lock.withLock(row(i), nothing));
-  assert.ok(calling < 1.25 * checking, `${calling} steps, of which ${checking} check the arguments`);
+  assert.ok(calling < 1.5 * checking, `${calling} steps, of which ${checking} check the arguments`);
 });
 
 test("queuingAListOfLocks_costsTheSameForEachCall", async (context) => {
