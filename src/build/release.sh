@@ -26,8 +26,8 @@ version=$(git show "$commit:package.json" | sed -n 's/^  "version": "\(.*\)",$/\
 # The archive embeds the JDK that builds it, so that JDK must have the current security fixes. Raise this with each update of OpenJDK.
 oldest=25.0.5.1
 java=$(mvn --batch-mode --version | sed -n 's/.*Java version: \([0-9.]*\).*/\1/p')
-if ! printf '%s\n' "$oldest" "$java" | sort --version-sort --check=quiet; then
-  echo "Maven runs on Java $java. Set JAVA_HOME to Java $oldest or a later update." >&2
+if [ "${java%%.*}" != "${oldest%%.*}" ] || ! printf '%s\n' "$oldest" "$java" | sort --version-sort --check=quiet; then
+  echo "Maven runs on Java $java. Set JAVA_HOME to Java $oldest or a later update of it." >&2
   exit 1
 fi
 

@@ -27,15 +27,15 @@ class ReleaseScriptTest {
     /** The check of Python comes next, and ends the script before it changes anything. */
     @ParameterizedTest
     @CsvSource({
-        "17.0.15, false",
-        "17.0.21, false",
-        "17.0.21.0.3, false",
-        "17.0.21.1, true",
-        "17.0.22, true",
-        "21.0.9, false",
-        "24.0.2, false",
+        "17.0.22, false",
+        "21.0.14, false",
         "25, false",
-        "25.0.10, true"
+        "25.0.3, false",
+        "25.0.5, false",
+        "25.0.5.0.3, false",
+        "25.0.5.1, true",
+        "25.0.10, true",
+        "26.0.1, false"
     })
     void jdk_isAcceptedFromItsPatchLevel(String version, boolean isAccepted) throws IOException {
         install("mvn", "echo 'Java version: " + version + ", vendor: Eclipse Adoptium, runtime: /opt/jdk'");
@@ -49,13 +49,13 @@ class ReleaseScriptTest {
     }
 
     @Test
-    void patchLevels_areThoseOfTheManual() throws IOException {
+    void patchLevel_isThatOfTheManual() throws IOException {
         String manual = Files.readString(Path.of("src/docs/operating/upgrade.md"));
 
-        assertThat(Pattern.compile("\\[\\d+]=([\\d.]+)")
+        assertThat(Pattern.compile("oldest=([\\d.]+)")
                         .matcher(Files.readString(SCRIPT))
                         .results())
-                .hasSize(3)
+                .hasSize(1)
                 .allSatisfy(level -> assertThat(manual).contains(level.group(1)));
     }
 
