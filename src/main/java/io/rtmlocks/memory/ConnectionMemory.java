@@ -21,10 +21,10 @@ public final class ConnectionMemory {
     /** A client with its session, on any transport. */
     public static final int CLIENT_BYTES = 6 << 10;
 
-    public static final int SUBSCRIPTION_BYTES = 512;
+    public static final int SUBSCRIPTION_BYTES = 528;
 
     /** The memory that all subscribers of a channel at one gateway share. */
-    public static final int CHANNEL_BYTES = 960;
+    public static final int CHANNEL_BYTES = 1024;
 
     /** The memory that a shard's leader needs for each gateway that is subscribed to a channel. */
     public static final int AUDIENCE_BYTES = 320;
