@@ -24,7 +24,7 @@ jobs:
       - name: Install the build tools
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates curl git binutils procps openssl
+          apt-get install --yes --no-install-recommends ca-certificates curl git binutils libatomic1 procps openssl
           curl -fsS https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/3.10.3/apache-maven-3.10.3-bin.tar.gz |
             tar -xz -C /opt
           echo /opt/apache-maven-3.10.3/bin >> "$GITHUB_PATH"

@@ -12,6 +12,8 @@ ARG BUILD_IMAGE=maven:3.10-eclipse-temurin-25-noble
 ARG BASE_IMAGE=ubuntu:24.04
 
 FROM $BUILD_IMAGE AS build
+# The Node.js that the build downloads needs this library.
+RUN ldconfig -p | grep -q libatomic || (apt-get update && apt-get install --yes --no-install-recommends libatomic1)
 WORKDIR /src
 COPY pom.xml ./
 COPY .mvn .mvn

@@ -6,7 +6,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { copyFileSync, cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -52,10 +52,7 @@ const home = process.argv[2];
 const port = await freePortsFrom(6100);
 const folder = mkdtempSync(join(tmpdir(), "rtm-locks-training-"));
 process.on("exit", () => rmSync(folder, { recursive: true }));
-// Java 17 archives no class from a jar whose path is not ASCII, so a copy runs. The temporary folder may not allow executables.
-for (const file of ["bin/rtm-locks", "rtm-locks.jar"]) cpSync(join(home, file), join(folder, file), { preserveTimestamps: true });
-symlinkSync(join(home, "runtime"), join(folder, "runtime"));
-const launcher = join(folder, "bin/rtm-locks");
+const launcher = join(home, "bin/rtm-locks");
 const data = join(folder, "data");
 // Without the locale, Java cannot open a path that is not ASCII.
 const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => /^(PATH|LANG|LOCPATH|LC_\w+)$/.test(name)));
@@ -75,4 +72,3 @@ try {
   node.kill();
   await exited;
 }
-copyFileSync(join(folder, "rtm-locks.jsa"), join(home, "rtm-locks.jsa"));

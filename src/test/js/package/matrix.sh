@@ -20,11 +20,10 @@ app() {
   curl -fsSO "$node/sdk/rtm-locks.tgz"
   npm install --silent --no-audit --no-fund ./rtm-locks.tgz ws@8 "$@"
   cp "$programs"/lock.* .
-  echo 'globalThis.WebSocket ??= require("ws");' > websocket.cjs
 }
 
 # Runs a program, which prints true when it had its lock.
-takes_lock() { [ "$("${runtime[@]:-node}" -r ./websocket.cjs "$@" "$URL")" = true ]; }
+takes_lock() { [ "$(node "$@" "$URL")" = true ]; }
 
 nodejs() { app; takes_lock lock.cjs && takes_lock lock.mjs; }
 

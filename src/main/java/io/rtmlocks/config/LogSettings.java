@@ -4,6 +4,7 @@ package io.rtmlocks.config;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.rtmlocks.telemetry.LogLines;
+import java.io.Console;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -46,15 +47,9 @@ public record LogSettings(String format, String level) {
         System.setProperty(LogLines.FORMAT_PROPERTY, isText ? "text" : LogLines.JSON);
     }
 
-    /**
-     * Whether the process runs in a terminal. Since Java 22, {@code System.console()} can return a console even without a terminal. Setting
-     * {@code jdk.console} to {@code java.base} makes it return null in that case.
-     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
-        if (System.getProperty("jdk.console") == null) {
-            System.setProperty("jdk.console", "java.base");
-        }
-        return System.console() != null;
+        Console console = System.console();
+        return console != null && console.isTerminal();
     }
 }

@@ -101,10 +101,10 @@ class ImageSuite {
                 "--isolation=chroot",
                 "--format=docker",
                 "--pull-never",
-                "--build-arg=BUILD_IMAGE=" + importImage("build"),
+                "--build-arg=BUILD_IMAGE=" + importImage("maven"),
                 "--build-arg=BASE_IMAGE=" + importImage("base"),
                 "--volume=" + System.getProperty("user.home") + "/.m2:/root/.m2",
-                "--volume=" + authorities + ":/etc/ssl/certs/java/cacerts:ro",
+                "--volume=" + authorities + ":/opt/jdk/lib/security/cacerts:ro",
                 "--file=" + sources.resolve("conf/docker/Dockerfile"),
                 "--tag=" + IMAGE,
                 sources.toString());
