@@ -68,7 +68,7 @@ class ImageSuite {
         await().atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
                 .untilAsserted(() -> Programs.run(inside(container, healthCheck)));
-        Programs.run(inside(container, List.of("rtm-locks", "init", "--new")));
+        Programs.run(inside(container, List.of("env", "JAVA_OPTS=", "rtm-locks", "init", "--new")));
         awaitReady(node);
         assertThat(Programs.run("curl", "--silent", "http://127.0.0.1:8080/sdk/dist/react.min.js"))
                 .contains("\"use client\";");

@@ -117,7 +117,7 @@ class KubernetesSuite {
         assertThat(kubectl("get", "secret", "rtm-locks", "--output=jsonpath={.data}"))
                 .isEqualTo(secrets);
         assertThat(kubectl("get", "configmap", "rtm-locks-settings", "--output=jsonpath={.data}"))
-                .contains("production.yaml", "demo: false");
+                .contains("production.yaml", "allowedOrigins");
     }
 
     private void runCommented(String manifest, String start) throws IOException, InterruptedException {
