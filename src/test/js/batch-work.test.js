@@ -7,7 +7,10 @@
 import assert from "node:assert/strict";
 import { Session } from "node:inspector/promises";
 import { test } from "node:test";
+import { setFlagsFromString } from "node:v8";
 
+// Optimised code leaves calls uncounted, and the engine optimises at a different moment in each run.
+setFlagsFromString("--no-opt --no-maglev");
 const inspector = new Session();
 inspector.connect();
 await inspector.post("Profiler.enable");
@@ -63,38 +66,33 @@ const BATCHES = {
   webLocks_forOneLock: [(rtm) => rtm.locks(DOC.channel).request(DOC.lockName, nothing)],
   setLock_forOneLock: [(rtm) => rtm.lock.setLock({ ...DOC, ifExists: "keep" })],
   acquireLock_forOneLock: [(rtm) => rtm.lock.acquireLock(ONE)],
+  withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
+  withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
+  withLock_forListsWithOneCommonLock: [(rtm, i) => rtm.lock.withLock({ ...transfer(i), lockNames: ["bank", `${i}`] }, nothing)],
   waits_thatTimeOut: [(rtm) => rtm.lock.acquireLock({ ...ONE, retry: true, timeoutMs: 300 }).catch(nothing), heldByBob],
   acquireAndRelease_ofOneLock: [(rtm) => Promise.allSettled([rtm.lock.acquireLock(ONE), rtm.lock.releaseLock(DOC)])],
   revokeLock_forOneLock: [(rtm) => rtm.lock.revokeLock({ ...DOC, owner: "nobody" }).catch(nothing), heldByBob],
   cancelAcquire_forOneLock: [(rtm) => rtm.lock.cancelAcquire(DOC), heldByBob],
+  askForLock_forOneLock: [(rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing), heldByBob],
   removeChannel_forOneRoom: [(rtm) => rtm.removeChannel("room")],
 };
 
-/** These need no large batch, because they wait in the queues of their locks and not in the backlog. */
-const LISTS = {
-  withLock_forOneList: [(rtm) => rtm.lock.withLock(transfer(0), nothing)],
-  withLock_forListsThatOverlap: [(rtm, i) => rtm.lock.withLock(transfer(i), nothing)],
-  withLock_forListsWithOneCommonLock: [(rtm, i) => rtm.lock.withLock({ ...transfer(i), lockNames: ["bank", `${i}`] }, nothing)],
-};
-
-/** These are so cheap that the first calls, which do not wait in the backlog, lower the average of a small batch. */
-const CHEAP_BATCHES = {
-  removeChannel_forRooms: [(rtm, i) => rtm.removeChannel(`room${i}`)],
-  askForLock_forOneLock: [(rtm) => rtm.lock.askForLock({ ...DOC, message: "please" }).catch(nothing), heldByBob],
-};
-
-function testGrowth(batches, count, growthMax) {
-  for (const [name, batch] of Object.entries(batches)) {
-    test(`${name}_costsTheSameForEachCall`, async (context) => {
-      const [small, large] = [await workPerCall(context, count, ...batch), await workPerCall(context, 3 * count, ...batch)];
-      assert.ok(large.total < growthMax * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
-    });
-  }
+function testGrowth(name, batch, growthMax) {
+  test(`${name}_costsTheSameForEachCall`, async (context) => {
+    const [small, large] = [await workPerCall(context, SMALL, ...batch), await workPerCall(context, LARGE, ...batch)];
+    assert.ok(large.total < growthMax * small.total, `${large.total} steps for each call, against ${small.total} in a small batch`);
+  });
 }
 
-testGrowth(BATCHES, SMALL, GROWTH_MAX);
-testGrowth(LISTS, 300, GROWTH_MAX);
-testGrowth(CHEAP_BATCHES, SMALL, 1.5);
+for (const [name, batch] of Object.entries(BATCHES)) testGrowth(name, batch, GROWTH_MAX);
+// This is so cheap that the first calls, which do not wait in the backlog, lower the average of a small batch.
+testGrowth("removeChannel_forRooms", [(rtm, i) => rtm.removeChannel(`room${i}`)], 1.5);
+
+test("askForLock_costsTheSameForEachCall_onceItsLockIsCrowded", async (context) => {
+  const workOf = async (count) => count * (await workPerCall(context, count, ...BATCHES.askForLock_forOneLock)).total;
+  const [small, medium, large] = [await workOf(SMALL), await workOf(2 * SMALL), await workOf(3 * SMALL)];
+  assert.ok(large - medium < GROWTH_MAX * (medium - small), `${[small, medium, large]} steps`);
+});
 
 test("furtherCallOfALoop_costsLittleMoreThanCheckingItsArguments", async (context) => {
   const inLoop = async (count, call) => count * (await workPerCall(context, count, call)).inLoop;
