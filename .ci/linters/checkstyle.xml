@@ -54,7 +54,7 @@
     </module>
     <module name="MatchXpath">
       <property name="id" value="node"/>
-      <property name="query" value="//VARIABLE_DEF[./IDENT[@text = '_']]
+      <property name="query" value="//VARIABLE_DEF[./IDENT[@text = '_' or starts-with(@text, 'unused')]]
           [.//METHOD_CALL/DOT/IDENT[matches(@text, '^(then[A-Z]|whenComplete|handle|exceptionally|runAsync|submit|schedule)')]]
           [not(.//IDENT[@text = 'FailureScope'])]"/>
       <message key="matchxpath.match" value="This future swallows what its task throws. Use Failures.reportIfFailed, or a FailureScope."/>
