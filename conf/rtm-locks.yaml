@@ -373,7 +373,7 @@ webhooks:
 #
 # If you override stateBytes, bufferBytes or connections, the other two do not shrink, so check that all of them still fit into the heap:
 #
-#   heap >= 24 MiB + 17/16 * stateBytes + bufferBytes + 14 KiB * connections + 1/16 * heap
+#   heap >= 24 MiB + 17/16 * stateBytes + bufferBytes + 14.5 KiB * connections + 1/16 * heap
 limits:
   # The number of acquireLock requests that a session may send per second; 0 for no limit.
   acquirePerSecond: 10
@@ -457,8 +457,8 @@ limits:
   # heap or this setting, or lower session.rememberedMs.
   closedSessionBytes: 0
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
-  # as many as fit into the heap: about 18,700 with 512 MiB.
-  # That assumes 14 KiB of heap for each, which is enough for a page with two subscriptions.
+  # as many as fit into the heap: about 18,000 with 512 MiB.
+  # That assumes 14.5 KiB of heap for each, which is enough for a page with two subscriptions.
   # Up to an eighth more are accepted for clients that resume their sessions.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.

@@ -11,7 +11,7 @@ public record HeapShares(long heapBytes) {
     public static final long PROCESS_BYTES = 24L << 20;
 
     /** The heap for one connection with a session and two subscriptions, not counting its buffers. */
-    public static final int CONNECTION_BYTES = 14 << 10;
+    public static final int CONNECTION_BYTES = (14 << 10) + 512;
 
     private static final int STATE_DIVISOR = 4;
     private static final int BUFFER_DIVISOR = 8;
