@@ -217,7 +217,7 @@ final class ShardLeader {
                     ? new Effect.NotAccepted(command, true, false)
                     : new Effect.RequestForbidden(command);
         }
-        if (bus.shared().areGrantsPaused() && asksForNewGrant(command)) {
+        if (bus.shared().areGrantsPaused() && needsToKnowAllOwners(command)) {
             return Effect.NotAccepted.duringPause(command);
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
@@ -226,10 +226,14 @@ final class ShardLeader {
                 : queue.refusalOf(command);
     }
 
-    private boolean asksForNewGrant(Command.ClientRequest command) {
-        return (command.request() instanceof Request.AcquireLock || command.request() instanceof Request.AdmitWaiter)
-                && table.demandOf(command) != Demand.KEEPS
-                && !table.isRetry(command);
+    /** Whether the request would go wrong if its lock had an owner that the service has forgotten. */
+    private boolean needsToKnowAllOwners(Command.ClientRequest command) {
+        boolean reliesOnFreeLock = switch (command.request()) {
+            case Request.AcquireLock _, Request.AdmitWaiter _ -> table.demandOf(command) != Demand.KEEPS;
+            case Request.RemoveLock removal -> removal.onlyIfFree();
+            default -> false;
+        };
+        return reliesOnFreeLock && !table.isRetry(command);
     }
 
     /** Moves up to {@code countMax} commands from the queue to the log, but no more than the limit for one turn of the event loop. */

@@ -240,7 +240,7 @@ public enum ErrorCause {
     DISK_FULL,
     /**
      * The service [grants no locks for a while](../operating/backup.md#the-pause-after-a-loss), because clients may still rely on locks
-     * from before a restore. All other requests work. Try again with backoff.
+     * from before a restore. Only acquires, admissions and removals with {@code onlyIfFree} are refused. Try again with backoff.
      *
      * <p>{@link ErrorCode#UNAVAILABLE}
      */

@@ -86,7 +86,7 @@ class GrantPauseTest {
     }
 
     @Test
-    void duringThePause_onlyNewGrantsAreRefused_andHealthSaysWhenItEnds() {
+    void duringThePause_newGrantsAreRefused_andHealthSaysWhenItEnds() {
         restore(Purpose.REPLACE);
         startRestored();
         TestClient bob = machines.cluster.login(4, "bob");
@@ -102,6 +102,20 @@ class GrantPauseTest {
             assertThat(problem.condition()).isEqualTo(Condition.GRANTS_HELD);
             assertThat(problem.remainingMillis()).isBetween(1L, PAUSE * 1_000);
         });
+    }
+
+    @Test
+    void duringThePause_noLockIsRemovedForBeingFree() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        TestClient bob = machines.cluster.login(4, "bob");
+        bob.callLock("setLock", "l");
+
+        JsonObject refusal =
+                bob.callRefused(-14009, bob.lockRequest("removeLock", "l").put("onlyIfFree", true));
+
+        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("GRANTS_PAUSED");
+        bob.callLock("removeLock", "l");
     }
 
     @Test
