@@ -15,6 +15,9 @@ const UNDECLARED = [
   { library: "jackson-core", group: "ch.randelshofer", name: "fastdoubleparser" },
 ];
 
+/** The JavaScript libraries in the manual and the SDK that a node serves. */
+const NPM_PACKAGES = ["src/manual/node_modules/lunr", "target/node/diff"];
+
 const [task, file, ...values] = process.argv.slice(2);
 const sbom = JSON.parse(readFileSync(file, "utf8"));
 const application = sbom.metadata.component;
@@ -58,8 +61,11 @@ function addLibraries(folder) {
     if (of && of !== parent.version) throw new Error(`Look up which ${artifact.name} is in ${library} ${parent.version}, for UNDECLARED.`);
     add(parent, mavenComponent(artifact));
   }
-  const { version } = JSON.parse(readFileSync("src/manual/node_modules/lunr/package.json", "utf8"));
-  add(application, { type: "library", "bom-ref": `pkg:npm/lunr@${version}`, name: "lunr", version, purl: `pkg:npm/lunr@${version}` });
+  for (const packageFolder of NPM_PACKAGES) {
+    const { name, version } = JSON.parse(readFileSync(join(packageFolder, "package.json"), "utf8"));
+    const purl = `pkg:npm/${name}@${version}`;
+    add(application, { type: "library", "bom-ref": purl, name, version, purl });
+  }
   addAdvisories();
 }
 

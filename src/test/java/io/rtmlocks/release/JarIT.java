@@ -61,7 +61,7 @@ class JarIT {
                 assertThat(sbom.getJsonArray("components").stream()
                                 .map(component -> ((JsonObject) component).getString("name")))
                         .contains("vertx-core", "netty-handler", "hazelcast", "microraft", "logback-classic")
-                        .contains("nimbus-jose-jwt", "gson", "jcip-annotations")
+                        .contains("nimbus-jose-jwt", "gson", "jcip-annotations", "lunr", "diff")
                         .doesNotContain("junit-jupiter");
             }
         }
