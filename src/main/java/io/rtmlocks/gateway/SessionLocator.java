@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,24 +225,18 @@ final class SessionLocator {
     }
 
     private void sendSearches(int shard, List<ClientSession> due) {
-        for (int from = 0;
-                from < due.size() && shardSender.stream(shard).hasLeader();
-                from += SESSIONS_PER_SEARCH_MAX) {
-            sendSearch(shard, due.subList(from, Math.min(due.size(), from + SESSIONS_PER_SEARCH_MAX)));
+        if (shardSender.stream(shard).hasLeader()) {
+            due.stream()
+                    .filter(each -> each.shards().isUncertain(shard))
+                    .gather(Gatherers.windowFixed(SESSIONS_PER_SEARCH_MAX))
+                    .forEach(uncertain -> sendSearch(shard, uncertain));
         }
     }
 
-    private void sendSearch(int shard, List<ClientSession> due) {
-        List<ClientSession> uncertain =
-                due.stream().filter(each -> each.shards().isUncertain(shard)).toList();
-        if (!uncertain.isEmpty()) {
-            searches.put(++lastSearch, new Search(shard, uncertain));
-            shardSender.send(
-                    shard,
-                    new Command.FindSessions(
-                            lastSearch,
-                            uncertain.stream().map(ClientSession::id).toList()));
-        }
+    private void sendSearch(int shard, List<ClientSession> uncertain) {
+        searches.put(++lastSearch, new Search(shard, uncertain));
+        List<String> ids = uncertain.stream().map(ClientSession::id).toList();
+        shardSender.send(shard, new Command.FindSessions(lastSearch, ids));
     }
 
     void onFound(Effect.SessionsFound found) {

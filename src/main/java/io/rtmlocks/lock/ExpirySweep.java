@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * The leader's part of {@link ChannelUses}: it finds the commands that record subscribers and remove expired channels. The table checks
@@ -68,14 +69,11 @@ public final class ExpirySweep {
 
     /** While channels can expire, even an idle table gets a command, because a new leader counts on from the time of the last one. */
     private List<Command> record(Set<ChannelKey> subscribed) {
-        List<ChannelKey> used = subscribed.stream()
+        List<Command> commands = subscribed.stream()
                 .filter(key -> table.channels.getNonEmpty(key) != null)
+                .gather(Gatherers.windowFixed(CHANNELS_PER_COMMAND_MAX))
+                .<Command>map(Command.ChannelsUsed::new)
                 .toList();
-        List<Command> commands = new ArrayList<>();
-        for (int i = 0; i < used.size(); i += CHANNELS_PER_COMMAND_MAX) {
-            commands.add(
-                    new Command.ChannelsUsed(used.subList(i, Math.min(used.size(), i + CHANNELS_PER_COMMAND_MAX))));
-        }
         boolean isCounting = table.uses.hasRules() && table.channels.nonEmpty().size() > 0;
         return commands.isEmpty() && isCounting ? List.of(new Command.Tick()) : commands;
     }

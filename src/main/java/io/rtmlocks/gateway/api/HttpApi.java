@@ -194,7 +194,7 @@ public final class HttpApi {
             return new Problem(refusal.code(), refusal.reason());
         }
         FailureScope.CONNECTION.report(failure);
-        LogEvent.API_REQUEST_FAILED.on(LOG).log();
+        LogEvent.API_REQUEST_FAILED.log(LOG);
         // The shard may already have the request.
         return new Problem(ErrorCode.OUTCOME_UNKNOWN, "internal error: see the node's log for details");
     }

@@ -20,23 +20,13 @@ public final class ClientRefusalLog {
 
     public void loginRefused(String userId, String address, String reason) {
         if (throttle.shouldLog("login " + address + userId + reason)) {
-            LogEvent.LOGIN_REFUSED
-                    .on(LOG)
-                    .addKeyValue("user", userId)
-                    .addKeyValue("from", address)
-                    .addKeyValue("why", reason)
-                    .log();
+            LogEvent.LOGIN_REFUSED.log(LOG, "user", userId, "from", address, "why", reason);
         }
     }
 
     void originRefused(String origin, String host, String address) {
         if (throttle.shouldLog("origin " + address + origin)) {
-            LogEvent.ORIGIN_REFUSED
-                    .on(LOG)
-                    .addKeyValue("origin", origin)
-                    .addKeyValue("host", host)
-                    .addKeyValue("from", address)
-                    .log();
+            LogEvent.ORIGIN_REFUSED.log(LOG, "origin", origin, "host", host, "from", address);
         }
     }
 

@@ -64,12 +64,8 @@ public final class LimitReports {
         }
         if (!counts.isEmpty() && userLines.shouldLog(LogEvent.SESSIONS_FORGOTTEN.name())) {
             Map.Entry<String, Integer> most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
-            LogEvent.SESSIONS_FORGOTTEN
-                    .on(LOG)
-                    .addKeyValue("sessions", userIds.size())
-                    .addKeyValue("topUser", most.getKey())
-                    .addKeyValue("ofTopUser", most.getValue())
-                    .log();
+            LogEvent.SESSIONS_FORGOTTEN.log(
+                    LOG, "sessions", userIds.size(), "topUser", most.getKey(), "ofTopUser", most.getValue());
         }
     }
 
