@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
  * releases the lock                 | it only waits for a hand-over, an irreversible request or the storage;
  *                                   |   AcquireCall and Renewal undo an acquire that it overtakes
+ * releases it behind removeChannel  | it is not sent if that removal had yet to leave, and succeeds
  * is a write that the lock guards   | it waits for an irreversible request, or a postponed acquire or release
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
@@ -75,6 +77,7 @@ final class LockOrder {
     /** Which requests of a lock or channel a queue has. The narrow ones let a search skip a batch that has no bearing on it. */
     private enum Kind {
         ALL,
+        /** Of a lock: its acquires. */
         ACQUIRES,
         /** Of a lock: those that take, keep or free it, or are irreversible. */
         OWNERSHIP,
@@ -121,6 +124,9 @@ final class LockOrder {
         /** For a waiting acquire that a removal with {@code onlyIfFree} waits for: the ping behind its latest attempt. */
         private @Nullable CompletableFuture<?> ping;
 
+        /** For a release: the channel's removal that had not been sent when the release was made, and so ends its grant if it succeeds. */
+        private @Nullable Request unsentRemoval;
+
         private boolean needsPing;
         private boolean endedWithoutEffect;
         private boolean isPostponed;
@@ -136,7 +142,7 @@ final class LockOrder {
         boolean waitsFor(Place earlier) {
             if (isRelease()) {
                 return earlier.request.needsGrantOf(request)
-                        || (earlier.isRemovalOrRevocation() && !earlier.followsUnsentAcquire());
+                        || (earlier.isRemovalOrRevocation() && earlier.number < waitLimitOf(this).number);
             }
             if (request.purpose() == Purpose.KEEPS_LOCK) {
                 return earlier.isPostponed
@@ -197,11 +203,6 @@ final class LockOrder {
             return request.removesChannel()
                     || other.request.removesChannel()
                     || !Collections.disjoint(locks, other.locks);
-        }
-
-        /** Such an acquire may be waiting for a later release, which therefore must not wait for this request. */
-        private boolean followsUnsentAcquire() {
-            return acquiresBefore(this).anyMatch(acquire -> !acquire.request.wasSent());
         }
     }
 
@@ -286,13 +287,17 @@ final class LockOrder {
         putLatestListingBefore(place);
         Stream.concat(Stream.of(place.channel), place.locks.stream()).forEach(subject -> {
             enqueue(place, subject, Kind.ALL);
-            if (place.isAcquire()) {
-                enqueue(place, subject, Kind.ACQUIRES);
-            }
             if (FREEING.contains(request.operation())) {
                 enqueue(place, subject, Kind.FREEING);
             }
         });
+        NavigableSet<Place> removals = queue(place.channel, Kind.REMOVALS);
+        if (place.isRelease() && !removals.isEmpty() && !removals.last().request.wasSent()) {
+            place.unsentRemoval = removals.last().request;
+        }
+        if (place.isAcquire()) {
+            place.locks.forEach(lock -> enqueue(place, lock, Kind.ACQUIRES));
+        }
         if (place.concernsOwnership()) {
             place.locks.forEach(lock -> enqueue(place, lock, Kind.OWNERSHIP));
         }
@@ -386,8 +391,7 @@ final class LockOrder {
         if (!FREEING.contains(request.operation()) || request.storageChannel().isPresent()) {
             return Optional.empty();
         }
-        NavigableSet<Place> earlier = queue(place.channel, Kind.STORAGE_CALLS)
-                .headSet(unsentAcquireBefore(place).orElse(place), false);
+        NavigableSet<Place> earlier = queue(place.channel, Kind.STORAGE_CALLS).headSet(waitLimitOf(place), false);
         for (Place call : earlier.descendingSet()) {
             if (call.isFollowed) {
                 break;
@@ -398,12 +402,20 @@ final class LockOrder {
         return earlier.isEmpty() ? Optional.empty() : Optional.of(earlier.last());
     }
 
-    /** Such an acquire may be waiting for this release, and later writes for the acquire. */
-    private Optional<Place> unsentAcquireBefore(Place place) {
-        return acquiresBefore(place)
-                .filter(acquire ->
-                        place.isRelease() && acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
-                .min(BY_AGE);
+    /**
+     * A request waits only for the removals and storage calls before this place. Usually that is its own. For a release, it is the oldest
+     * unsent acquire of its lock, because that acquire may be waiting for the release, and later requests for the acquire. A renewal or the
+     * acquire of another lock never waits for the release.
+     */
+    private Place waitLimitOf(Place place) {
+        if (!place.isRelease()) {
+            return place;
+        }
+        return place.locks.stream()
+                .flatMap(lock -> queue(lock, Kind.ACQUIRES).headSet(place, false).stream())
+                .filter(acquire -> acquire.request.purpose() == Purpose.WORK && !acquire.request.wasSent())
+                .min(BY_AGE)
+                .orElse(place);
     }
 
     int storageCallCount(Request request) {
@@ -511,6 +523,16 @@ final class LockOrder {
         return place.endedWithoutEffect;
     }
 
+    /**
+     * Whether this is a release whose grant has ended with its channel meanwhile. A removal behind a batch of acquires holds back all their
+     * releases, and the service would count so many needless ones as a flood. A hand-over is still sent, because it has to fail.
+     */
+    boolean isNeedlessRelease(Request request) {
+        Place place = places.get(request);
+        Request removal = place == null ? null : place.unsentRemoval;
+        return removal != null && removal.state() == Future.State.SUCCESS && !request.isCommitOrHandOver();
+    }
+
     /** Lets the requests that have only waited for this one try again, once the reply at hand has been handled. */
     private void resumeAfter(Place place) {
         for (Place later : place.followers) {
@@ -531,11 +553,6 @@ final class LockOrder {
                 transmit.accept(place.request);
             }
         }
-    }
-
-    private Stream<Place> acquiresBefore(Place place) {
-        List<LockRef> subjects = place.request.removesChannel() ? List.of(place.channel) : place.locks;
-        return subjects.stream().flatMap(subject -> queue(subject, Kind.ACQUIRES).headSet(place, false).stream());
     }
 
     /** Oldest first. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * SENT    | a reply that came out of turn (LockOrder)  | PENDING with a new id
  * SENT    | any other reply                            | done
  * PENDING | the node cannot take it (NodeAbilities)    | failed
+ * PENDING | a release has become needless (LockOrder)  | done
  * any     | its timeout passes                         | failed
  * any     | new session, and a resend would be unsafe  | failed
  * --------+--------------------------------------------+-----------------------------------
@@ -142,7 +143,7 @@ final class Requests {
             return isSameGrant && isCommitOrHandOver();
         }
 
-        private boolean isCommitOrHandOver() {
+        boolean isCommitOrHandOver() {
             return operation.equals("commitLock") || (operation.equals("releaseLock") && frame.containsKey("to"));
         }
 
@@ -395,6 +396,11 @@ final class Requests {
         boolean isDue = pending.contains(request) && !request.isInFlight && !order.holdsBack(request);
         if (isDue && order.dropsRepeat(request)) {
             forget(request);
+            return false;
+        }
+        if (isDue && order.isNeedlessRelease(request)) {
+            forget(request);
+            request.complete(new Frame(Map.of()));
             return false;
         }
         if (!isDue || !connection.isLoggedIn()) {

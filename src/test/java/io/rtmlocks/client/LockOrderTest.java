@@ -437,6 +437,70 @@ class LockOrderTest {
         node.expect("releaseLock");
     }
 
+    @Test
+    void release_staysBehindAChannelsRemoval_thatWaitsForTheAcquireOfAnotherLock() {
+        ScriptedNode upgraded = upgradedNode();
+        LocksClient host = upgraded.loggedIn();
+        Grant grant = upgraded.acquire(host, 7, 300);
+        host.acquireAsync("c", "other", AcquireOptions.CREATE);
+        upgraded.refuse(upgraded.expect("acquireLock"), -10021);
+        host.removeChannelAsync("c");
+
+        CompletableFuture<?> release = grant.releaseAsync();
+
+        upgraded.expectNothing();
+        upgraded.loop.advance(1_000);
+        upgraded.expect("acquireLock");
+        upgraded.reply(upgraded.expect("removeChannel"), Map.of());
+        upgraded.expect("cancelAcquire");
+        upgraded.expectNothing();
+        assertThat(release).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"removeChannel", "removeLock", "revokeLock"})
+    void release_staysBehindARemovalThatWaitsForARenewal_andIsSentIfThatRemovalFails(String operation) {
+        ScriptedNode upgraded = upgradedNode();
+        LocksClient host = upgraded.loggedIn();
+        Grant grant = upgraded.acquire(host, 7, 300);
+        grant.renewAsync(AcquireOptions.EXISTING);
+        upgraded.refuse(upgraded.expect("acquireLock"), -10021);
+        host.request(operation, operation.equals("removeChannel") ? Map.of("channel", "c") : LOCK);
+
+        grant.releaseAsync();
+
+        upgraded.expectNothing();
+        upgraded.loop.advance(1_000);
+        upgraded.grant(upgraded.expect("acquireLock"), 7, 300);
+        upgraded.refuse(upgraded.expect(operation), -14001);
+        upgraded.expect("releaseLock");
+    }
+
+    /** The removal waits for the second acquire, and that for the release of the grant that nobody wants. */
+    @Test
+    void release_overtakesAChannelsRemoval_thatWaitsForTheNextAcquireOfItsLock() {
+        ScriptedNode upgraded = upgradedNode();
+        LocksClient host = upgraded.loggedIn();
+        CompletableFuture<Grant> cancelled = host.acquireAsync("c", "l", AcquireOptions.CREATE);
+        JsonObject acquire = upgraded.expect("acquireLock");
+        cancelled.cancel(false);
+        upgraded.expect("cancelAcquire");
+        host.acquireAsync("c", "l", AcquireOptions.CREATE);
+        host.removeChannelAsync("c");
+
+        upgraded.grant(acquire, 7, 300);
+
+        upgraded.reply(upgraded.expect("releaseLock"), Map.of());
+        upgraded.expect("acquireLock");
+        upgraded.expect("removeChannel");
+    }
+
+    private static ScriptedNode upgradedNode() {
+        ScriptedNode upgraded = new ScriptedNode();
+        upgraded.abilities.put("guardsRemovals", true);
+        return upgraded;
+    }
+
     private CompletableFuture<Frame> removeIfFree() {
         return client.request("removeLock", Map.of("channel", "c", "lockName", "l", "onlyIfFree", true));
     }
