@@ -135,8 +135,6 @@ public final class AcquireOptions {
      * Keeps everybody else from getting the lock for the given time, even if you release it earlier. Use this for a job that may finish
      * before the other machines have asked for the lock. The time is in whole seconds and at most one day. This option cannot be combined
      * with {@link #shared} or {@link #keep}.
-     *
-     * <p>Nodes that are too old to know this option ignore it, in which case {@link Grant#keptFor} is zero.
      */
     public AcquireOptions minHold(@Nullable Duration time) {
         return with(MIN_HOLD, seconds(time));

@@ -266,8 +266,7 @@ public final class LocksClient implements AutoCloseable {
     }
 
     /**
-     * Withdraws the take-over of a pending acquire call. The call returns to its original place in the queue or, with nodes of an earlier
-     * release, to the end of the queue.
+     * Withdraws the take-over of a pending acquire call. The call returns to its original place in the queue.
      *
      * @throws LocksException with the detail {@code NOT_WAITING} if no call is waiting for the lock
      */
