@@ -242,6 +242,11 @@
       <version>10.11.2</version>
     </dependency>
     <dependency>
+      <groupId>org.java-websocket</groupId>
+      <artifactId>Java-WebSocket</artifactId>
+      <version>1.6.1</version>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <version>${jspecify.version}</version>
@@ -643,7 +648,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <version>3.6.2</version>
         <executions>
-          <!-- The client jar. Its Jackson has another package, so that it cannot conflict with a program's own. -->
+          <!-- The client jar. Its libraries have other packages, so that they cannot conflict with a program's own. -->
           <execution>
             <id>client</id>
             <goals><goal>shade</goal></goals>
@@ -653,11 +658,31 @@
               <shadedArtifactAttached>true</shadedArtifactAttached>
               <shadedClassifierName>client</shadedClassifierName>
               <createDependencyReducedPom>false</createDependencyReducedPom>
-              <artifactSet><includes>com.fasterxml.jackson.core:jackson-core</includes></artifactSet>
+              <artifactSet>
+                <includes>
+                  <include>com.fasterxml.jackson.core:jackson-core</include>
+                  <include>org.java-websocket:Java-WebSocket</include>
+                  <include>org.slf4j:slf4j-api</include>
+                </includes>
+              </artifactSet>
               <relocations>
                 <relocation>
                   <pattern>com.fasterxml.jackson.core</pattern>
                   <shadedPattern>io.rtmlocks.client.shaded.jackson</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.java_websocket</pattern>
+                  <shadedPattern>io.rtmlocks.client.shaded.websocket</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.slf4j</pattern>
+                  <shadedPattern>io.rtmlocks.client.shaded.slf4j</shadedPattern>
+                </relocation>
+                <!-- System properties such as slf4j.provider are meant for the program's own SLF4J. -->
+                <relocation>
+                  <pattern>^slf4j[.]</pattern>
+                  <shadedPattern>io.rtmlocks.client.shaded.slf4j.</shadedPattern>
+                  <rawString>true</rawString>
                 </relocation>
               </relocations>
               <filters>
@@ -669,11 +694,17 @@
                     <include>META-INF/maven/io.rtmlocks/rtm-locks-client/pom.xml</include>
                     <include>META-INF/licenses/jackson-core/**</include>
                     <include>META-INF/libraries/jackson-core/**</include>
+                    <include>META-INF/*/Java-WebSocket/**</include>
+                    <include>META-INF/*/slf4j-api/**</include>
                   </includes>
                 </filter>
                 <filter>
                   <artifact>com.fasterxml.jackson.core:jackson-core</artifact>
                   <includes>com/**</includes>
+                </filter>
+                <filter>
+                  <artifact>org.*:*</artifact>
+                  <includes>org/**</includes>
                 </filter>
               </filters>
               <transformers>
@@ -690,6 +721,10 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/README.md</resource>
                   <file>${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-client/README.md</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/services/io.rtmlocks.client.shaded.slf4j.spi.SLF4JServiceProvider</resource>
+                  <file>src/build/client-slf4j-provider.txt</file>
                 </transformer>
               </transformers>
             </configuration>

@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -16,8 +15,8 @@ record HttpClientTransport(HttpClient http) implements Transport {
     @Override
     public void open(URI url, Listener listener) {
         var _ = http.newWebSocketBuilder()
-                .header("User-Agent", WebSocketStream.USER_AGENT)
-                .subprotocols("rtm-locks.v1")
+                .header("User-Agent", SocketTransport.USER_AGENT)
+                .subprotocols(SocketTransport.SUBPROTOCOL)
                 .buildAsync(url, new HttpSocket(listener))
                 .whenComplete((socket, failure) -> {
                     if (failure != null) {
@@ -42,9 +41,6 @@ record HttpClientTransport(HttpClient http) implements Transport {
      * from their fragments.
      */
     private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
-        /** How long to wait for the close frame to be sent and the node to close the connection, before the socket is aborted. */
-        private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
-
         private final Transport.Listener listener;
         private final CompletableFuture<WebSocket> opened = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -67,7 +63,8 @@ record HttpClientTransport(HttpClient http) implements Transport {
         @Override
         public synchronized void close(int code) {
             lastSend = lastSend.thenCompose(socket -> socket.sendClose(code, ""));
-            var _ = opened.thenAccept(socket -> ClientThread.runAfter(ended, CLOSE_TIMEOUT, socket::abort));
+            var _ = opened.thenAccept(
+                    socket -> ClientThread.runAfter(ended, SocketTransport.CLOSE_TIMEOUT, socket::abort));
         }
 
         @Override

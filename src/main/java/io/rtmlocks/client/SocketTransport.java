@@ -7,7 +7,9 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -15,13 +17,22 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens WebSockets with two threads each: one reads, one writes. The JDK's own WebSocket client is not used, because it finishes its
+ * Connects to a node, and runs a {@link NodeSocket} on that connection. The JDK's own WebSocket client is not used, because it finishes its
  * handshake on the common pool, even if it has an executor of its own. A program that keeps that pool busy could not reconnect, and would
  * lose its locks. The proxy comes from the JDK's settings.
  *
  * @param tls null for the JDK's default
  */
 record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Transport {
+    static final String SUBPROTOCOL = "rtm-locks.v1";
+
+    /** Sent with the handshake, because some firewalls refuse requests without a {@code User-Agent} header. */
+    static final String USER_AGENT = "rtm-locks-java/"
+            + Objects.requireNonNullElse(SocketTransport.class.getPackage().getImplementationVersion(), "0");
+
+    /** How long to wait for the close frame to be sent and the node to close the connection, before the socket is aborted. */
+    static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
     /** The timeout for each step of opening a WebSocket: the TCP connection, and each read during the handshakes. */
     private static final int STEP_MILLIS_MAX = 10_000;
 
@@ -42,22 +53,15 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         try (java.net.Socket tcp = connect(url)) {
             tcp.setSoTimeout(STEP_MILLIS_MAX);
             java.net.Socket socket = url.getScheme().equals("wss") ? secured(tcp, url) : tcp;
-            WebSocketStream stream = new WebSocketStream(socket, tcp);
-            stream.upgrade(url);
-            tcp.setSoTimeout(0);
-            try (stream) {
-                listener.onOpen(stream);
-                stream.read(listener);
-            } catch (IOException e) {
-                listener.onClose(
-                        Connection.ABNORMAL_CLOSURE, "the connection to " + url + " is broken: " + reasonOf(e));
-            }
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
+            NodeSocket.End end = new NodeSocket(url, socket, tcp, listener).readToEnd();
+            listener.onClose(end.code(), end.reason());
+        } catch (IOException | GeneralSecurityException | RuntimeException | OutOfMemoryError e) {
+            // An OutOfMemoryError means that the system refuses a thread, for dialing or for writing.
             listener.onClose(Connection.ABNORMAL_CLOSURE, "cannot connect to " + url + ": " + reasonOf(e));
         }
     }
 
-    private static String reasonOf(Exception failure) {
+    static String reasonOf(Throwable failure) {
         return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
     }
 

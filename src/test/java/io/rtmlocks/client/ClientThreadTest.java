@@ -9,9 +9,6 @@ import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -159,22 +156,6 @@ class ClientThreadTest {
 
             assertThat(closed).succeedsWithin(Duration.ofSeconds(60));
             assertThat(bob.tryAcquire("c", "l", AcquireOptions.CREATE)).isPresent();
-        }
-    }
-
-    /** An exception would keep the client from scheduling its next attempt to connect. */
-    @Test
-    void socketForWhichNoThreadCanStart_closesWithoutAnException() throws Exception {
-        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket tcp = new Socket(node.getInetAddress(), node.getLocalPort());
-                WebSocketStream stream = new WebSocketStream(tcp, tcp);
-                ThreadLimit limit = new ThreadLimit()) {
-            limit.setReached(true);
-
-            assertThatNoException().isThrownBy(() -> stream.send("login"));
-            assertThatNoException().isThrownBy(() -> stream.close(Connection.ABNORMAL_CLOSURE));
-
-            assertThat(tcp.isClosed()).isTrue();
         }
     }
 

@@ -2,6 +2,7 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -17,6 +18,7 @@ import io.vertx.core.internal.http.WebSocketInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.PemKeyCertOptions;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -24,7 +26,9 @@ import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -68,7 +72,11 @@ class SocketTransportTest {
     }
 
     private void open(SSLContext tls, String url) {
-        new SocketTransport(tls).open(URI.create(url), new Transport.Listener() {
+        new SocketTransport(tls).open(URI.create(url), listener());
+    }
+
+    private Transport.Listener listener() {
+        return new Transport.Listener() {
             @Override
             public void onOpen(Transport.Socket socket) {
                 sockets.add(socket);
@@ -83,7 +91,11 @@ class SocketTransportTest {
             public void onClose(int code, String reason) {
                 events.add(code + " " + reason);
             }
-        });
+        };
+    }
+
+    private static ChannelHandlerContext tcpOf(ServerWebSocket peer) {
+        return ((WebSocketInternal) peer).channelHandlerContext().pipeline().firstContext();
     }
 
     private String next() throws InterruptedException {
@@ -121,10 +133,7 @@ class SocketTransportTest {
     void truncatedFrame_isReportedAsABrokenConnection() throws Exception {
         byte[] twoOfFiveBytes = {(byte) 0x81, 5, 'h', 'e'};
         open(listen(peer -> {
-            ChannelHandlerContext tcp = ((WebSocketInternal) peer)
-                    .channelHandlerContext()
-                    .pipeline()
-                    .firstContext();
+            ChannelHandlerContext tcp = tcpOf(peer);
             tcp.writeAndFlush(Unpooled.wrappedBuffer(twoOfFiveBytes)).addListener(written -> tcp.close());
         }));
         assertThat(next()).startsWith("1006 the connection to").contains("is broken");
@@ -143,6 +152,91 @@ class SocketTransportTest {
         sockets.poll(60, TimeUnit.SECONDS).close(4000);
         assertThat(codes.poll(60, TimeUnit.SECONDS)).isEqualTo((short) 4000);
         assertThat(next()).startsWith("4000");
+    }
+
+    /** The server's replies arrive while most of the texts are still queued. */
+    @Test
+    void closeOfTheClient_followsAllEarlierTexts_andNoLaterOne() throws Exception {
+        BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+        AtomicInteger texts = new AtomicInteger();
+        open(listen(peer -> peer.textMessageHandler(text -> peer.writeTextMessage("reply " + texts.incrementAndGet()))
+                .closeHandler(closed -> ends.add(peer.closeStatusCode() + " after " + texts.get()))));
+        Transport.Socket socket = sockets.poll(60, TimeUnit.SECONDS);
+
+        IntStream.range(0, 50).forEach(i -> socket.send("release"));
+        socket.close(4001);
+        socket.send("late");
+
+        assertThat(ends.poll(60, TimeUnit.SECONDS)).isEqualTo("4001 after 50");
+    }
+
+    @Test
+    void serverThatReadsNothing_blocksNeitherSendsNorTheClose() throws Exception {
+        open(listen(ServerWebSocket::pause));
+        Transport.Socket socket = sockets.poll(60, TimeUnit.SECONDS);
+        String text = "x".repeat(MESSAGE_BYTES_MAX / 2);
+
+        IntStream.range(0, 64).forEach(i -> socket.send(text));
+        socket.close(4000);
+
+        assertThat(next()).startsWith("1006 the connection to");
+    }
+
+    @Test
+    void endedConnection_ignoresSendsAndCloses() throws Exception {
+        open(listen(peer -> peer.close((short) 1013)));
+        Transport.Socket socket = sockets.poll(60, TimeUnit.SECONDS);
+        assertThat(next()).startsWith("1013");
+
+        assertThatNoException().isThrownBy(() -> socket.send("late"));
+        assertThatNoException().isThrownBy(() -> socket.close(4000));
+    }
+
+    /** An exception would keep the client from scheduling its next attempt to connect. */
+    @Test
+    void socketForWhichNoThreadCanStart_closesWithoutAnException() throws Exception {
+        open(listen(ServerWebSocket::pause));
+        Transport.Socket socket = sockets.poll(60, TimeUnit.SECONDS);
+        try (ThreadLimit limit = new ThreadLimit()) {
+            limit.setReached(true);
+
+            assertThatNoException().isThrownBy(() -> socket.send("login"));
+            assertThatNoException().isThrownBy(() -> socket.close(4000));
+        }
+        assertThat(next()).matches("(1006|4000) .*");
+    }
+
+    @Test
+    void attemptForWhichNoThreadCanStart_isReportedAsFailed() throws Exception {
+        URI url = URI.create("ws://127.0.0.1:" + listen(peer -> {}) + "/rtm");
+        try (ThreadLimit limit = new ThreadLimit()) {
+            Dialer dialer = new Dialer(host -> {
+                limit.setReached(true);
+                return InetAddress.getAllByName(host);
+            });
+
+            new SocketTransport(null, dialer).open(url, listener());
+
+            assertThat(next()).startsWith("1006 cannot connect").endsWith("unable to create native thread");
+        }
+    }
+
+    /** Not as 1009, which would mean that the node has refused a request of this client. */
+    @Test
+    void messageOverTheLimit_isReportedAsABrokenConnection() throws Exception {
+        open(listen(peer -> tcpOf(peer)
+                .writeAndFlush(Unpooled.buffer()
+                        .writeByte(0x81)
+                        .writeByte(127)
+                        .writeLong(NodeSocket.MESSAGE_BYTES_MAX + 1L))));
+        assertThat(next()).startsWith("1006 the connection to").contains("limit");
+    }
+
+    @Test
+    void characterThatIsSplitBetweenFragments_arrivesWhole() throws Exception {
+        byte[] fragments = {0x01, 1, (byte) 0xC3, (byte) 0x80, 1, (byte) 0xBC};
+        open(listen(peer -> tcpOf(peer).writeAndFlush(Unpooled.wrappedBuffer(fragments))));
+        assertThat(next()).isEqualTo("ü");
     }
 
     @Test

@@ -138,7 +138,30 @@ class JarIT {
                     program.toString(),
                     "ws://127.0.0.1:" + node.port());
 
-            assertThat(output).contains("granted seat");
+            assertThat(output).contains("granted seat").doesNotContain("SLF4J");
+        }
+    }
+
+    /** The client's own copy of SLF4J neither warns that it has no provider, nor looks for the one that the program has chosen. */
+    @Test
+    void clientJar_printsNothing() throws Exception {
+        Path program = Files.writeString(directory.resolve("Quiet.java"), """
+                class Quiet {
+                    public static void main(String... args) {
+                        io.rtmlocks.client.LocksClient.connect(args[0], "alice", null).close();
+                    }
+                }
+                """);
+        try (RunningNode node = RunningNode.with()) {
+            String output = Programs.run(
+                    PackagedJar.JAVA,
+                    "-Dslf4j.provider=com.example.Provider",
+                    "-cp",
+                    "target/rtm-locks-client.jar",
+                    program.toString(),
+                    "ws://127.0.0.1:" + node.port());
+
+            assertThat(output.lines()).allMatch(line -> line.startsWith("Picked up "), "is a note of the JVM");
         }
     }
 

@@ -79,10 +79,11 @@ class LicencesIT {
         }
     }
 
-    @Test
-    void clientJar_hasTheLegalFilesOfItsJackson() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"jackson-core", "Java-WebSocket", "slf4j-api"})
+    void clientJar_hasTheLegalFilesOfItsLibraries(String library) throws IOException {
         try (ZipFile client = new ZipFile("target/rtm-locks-client.jar")) {
-            assertThat(filesUnder("META-INF/licenses/jackson-core/").map(ZipEntry::getName))
+            assertThat(filesUnder("META-INF/licenses/" + library + "/").map(ZipEntry::getName))
                     .isNotEmpty()
                     .allMatch(name -> client.getEntry(name) != null, "is in the client jar");
         }

@@ -304,6 +304,7 @@ class ArchitectureTest {
                                 "java..",
                                 "javax.net.ssl",
                                 "com.fasterxml.jackson.core..",
+                                "org.java_websocket..",
                                 withSubpackages("client"),
                                 "org.jspecify.annotations")
                         .or(type(BootClock.class)))
