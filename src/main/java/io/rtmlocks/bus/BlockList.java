@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.UserBlock;
 import java.util.List;
 
@@ -13,17 +12,6 @@ import java.util.List;
  */
 public record BlockList(int shard, List<UserBlock> blocks, boolean isWhole) implements GatewayMessage {
 
-    @Override
-    public void deliverTo(GatewayEndpoint gateway) {
-        gateway.onBlocks(this);
-    }
-
     /** A gateway asks for the whole list. */
-    public record Wanted(int shard, String gateway) implements ShardMessage {
-
-        @Override
-        public void deliverTo(ShardEndpoint endpoint) {
-            endpoint.onBlocksWanted(this);
-        }
-    }
+    public record Wanted(int shard, String gateway) implements ShardMessage {}
 }

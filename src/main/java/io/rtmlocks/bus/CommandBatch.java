@@ -2,8 +2,6 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
@@ -51,16 +49,6 @@ public record CommandBatch(
     /** The rights of a session in this epoch. The gateway sends them when it announces the session, and when they change. */
     public record GrantedRights(String sessionId, long epoch, Rights rights) {}
 
-    @Override
-    public void deliverTo(ShardEndpoint endpoint) {
-        endpoint.onCommands(this);
-    }
-
-    @Override
-    public void onNotHosted(NodeBus bus) {
-        bus.send(gateway, refused());
-    }
-
     /** The message that refuses this batch. */
     public Refused refused() {
         return new Refused(shard, stream, sequenceNumber);
@@ -72,23 +60,11 @@ public record CommandBatch(
      * @param sentMessages how many batches of the stream the gateway had sent
      */
     public record NoSubscribers(int shard, String gateway, ChannelKey channel, long stream, long sentMessages)
-            implements ShardMessage {
-
-        @Override
-        public void deliverTo(ShardEndpoint endpoint) {
-            endpoint.onNoSubscribers(this);
-        }
-    }
+            implements ShardMessage {}
 
     /**
      * Tells a gateway that this batch and the rest of its stream are ignored, because the receiving node is not the leader or has missed a
      * batch.
      */
-    public record Refused(int shard, long stream, long sequenceNumber) implements GatewayMessage {
-
-        @Override
-        public void deliverTo(GatewayEndpoint endpoint) {
-            endpoint.onRefused(this);
-        }
-    }
+    public record Refused(int shard, long stream, long sequenceNumber) implements GatewayMessage {}
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.Effect;
 import java.util.List;
 
@@ -19,17 +17,6 @@ public record EffectBatch(int shard, long stream, long sequenceNumber, List<Effe
     /** Replaces the commit time in a batch from another node, because the clocks of two nodes cannot be compared. */
     public static final long UNKNOWN_COMMIT_TIME = 0;
 
-    @Override
-    public void deliverTo(GatewayEndpoint gateway) {
-        gateway.onEffects(this);
-    }
-
     /** Tells the leader that the gateway has sent its clients every {@code LOCK_LOST} in the stream, up to and including this batch. */
-    public record LockLostAck(int shard, String gateway, long stream, long sequenceNumber) implements ShardMessage {
-
-        @Override
-        public void deliverTo(ShardEndpoint endpoint) {
-            endpoint.onLockLostAck(this);
-        }
-    }
+    public record LockLostAck(int shard, String gateway, long stream, long sequenceNumber) implements ShardMessage {}
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-
 /**
  * Forwards a client's HTTP request from the gateway that received it to the gateway that has the client's connection.
  *
@@ -13,22 +11,11 @@ import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record ForwardedRequest(String gateway, long number, byte[] body) implements GatewayMessage {
 
-    @Override
-    public void deliverTo(GatewayEndpoint endpoint) {
-        endpoint.onForwardedRequest(this);
-    }
-
     /**
      * A part of the response.
      *
      * @param part counts the parts of a response from 0, so that the receiver notices a lost one
      * @param isLast whether the response ends with it
      */
-    public record Response(long number, int part, String lines, boolean isLast) implements GatewayMessage {
-
-        @Override
-        public void deliverTo(GatewayEndpoint endpoint) {
-            endpoint.onForwardedResponse(this);
-        }
-    }
+    public record Response(long number, int part, String lines, boolean isLast) implements GatewayMessage {}
 }

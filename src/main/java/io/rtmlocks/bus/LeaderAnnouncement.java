@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +46,5 @@ public record LeaderAnnouncement(
                 .filter(each -> each.gateway.equals(gateway) && each.stream == stream)
                 .findAny()
                 .orElse(null);
-    }
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.deliverToEachGateway(this);
-    }
-
-    @Override
-    public void deliverTo(GatewayEndpoint gateway) {
-        gateway.onLeaderAnnouncement(this);
     }
 }

@@ -3,10 +3,4 @@ package io.rtmlocks.bus;
 
 /** A message about the cluster's membership. Its bytes are opaque to the bus. */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-public record MemberMessage(byte[] bytes) implements NodeMessage {
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.deliverToMember(this);
-    }
-}
+public record MemberMessage(byte[] bytes) implements NodeMessage {}

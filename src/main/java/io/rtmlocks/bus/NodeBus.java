@@ -171,9 +171,45 @@ public final class NodeBus {
      */
     private static void deliver(NodeMessage message, NodeBus receiver) {
         try {
-            message.deliver(receiver);
+            receiver.dispatch(message);
         } catch (RuntimeException | Error failure) {
             FailureScope.STREAM.report(failure);
+        }
+    }
+
+    private void dispatch(NodeMessage message) {
+        switch (message) {
+            case GatewayMessage forGateway -> deliverToGateways(forGateway);
+            case ShardMessage forShard -> deliverToShard(forShard);
+            case MemberMessage(byte[] bytes) -> run(node.member, endpoint -> endpoint.accept(bytes));
+            case Pulse pulse -> pulses.onPulse(pulse);
+            case Probe probe -> pulses.onProbe(probe);
+            case RelayedBundle bundle -> forward(bundle);
+        }
+    }
+
+    /** Announcements go to every gateway of this node, and other messages only to the one that they are addressed to. */
+    private void deliverToGateways(GatewayMessage message) {
+        Consumer<GatewayEndpoint> call = endpoint -> endpoint.onMessage(message);
+        if (message instanceof LeaderAnnouncement || message instanceof NodeUrl) {
+            node.gateways.values().forEach(each -> run(each.gateway, call));
+        } else {
+            run(gateway, call);
+        }
+    }
+
+    private void deliverToShard(ShardMessage message) {
+        Registration<ShardEndpoint> replica = node.shards.get(message.shard());
+        if (replica != null) {
+            replica.run(endpoint -> endpoint.onMessage(message));
+        } else if (message instanceof CommandBatch batch) {
+            send(batch.gateway(), batch.refused());
+        }
+    }
+
+    private static <T> void run(@Nullable Registration<T> registration, Consumer<T> call) {
+        if (registration != null) {
+            registration.run(call);
         }
     }
 
@@ -182,32 +218,11 @@ public final class NodeBus {
         liveNodes().addresses().forEach(each -> send(each, message));
     }
 
-    void forward(RelayedBundle bundle) {
+    private void forward(RelayedBundle bundle) {
         String target = nodeOf(bundle.receiver());
         if (pulses.canForwardTo(target)) {
             Outbox.send(vertx.eventBus(), bundle.receiver(), bundle.body(), () -> pulses.onRefused(target));
             pulses.onSent(target, bundle.body().length);
-        }
-    }
-
-    void deliverToGateway(GatewayMessage message) {
-        Registration<GatewayEndpoint> registration = gateway;
-        if (registration != null) {
-            registration.run(message::deliverTo);
-        }
-    }
-
-    /** Delivers a message to every gateway of this node. */
-    void deliverToEachGateway(GatewayMessage message) {
-        node.gateways.values().forEach(each -> each.deliverToGateway(message));
-    }
-
-    void deliverToShard(ShardMessage message) {
-        Registration<ShardEndpoint> registration = node.shards.get(message.shard());
-        if (registration == null) {
-            message.onNotHosted(this);
-        } else {
-            registration.run(message::deliverTo);
         }
     }
 
@@ -218,13 +233,6 @@ public final class NodeBus {
             if (registration != null) {
                 registration.runLater(endpoint -> endpoint.onNodeGone(other));
             }
-        }
-    }
-
-    void deliverToMember(MemberMessage message) {
-        Registration<Consumer<byte[]>> registration = node.member;
-        if (registration != null) {
-            registration.run(endpoint -> endpoint.accept(message.bytes()));
         }
     }
 
@@ -267,17 +275,9 @@ public final class NodeBus {
 
         void runLater(Consumer<T> call) {
             try {
-                context.runOnContext(v -> runAndReport(call));
+                context.runOnContext(v -> FailureScope.STREAM.run(() -> call.accept(endpoint)));
             } catch (RejectedExecutionException e) {
                 // The node is stopping, and the receiver's event loop has ended before the sender's.
-            }
-        }
-
-        private void runAndReport(Consumer<T> call) {
-            try {
-                call.accept(endpoint);
-            } catch (RuntimeException | Error failure) {
-                FailureScope.STREAM.report(failure);
             }
         }
     }

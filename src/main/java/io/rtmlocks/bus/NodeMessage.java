@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-/** A message from one node to another. Its type says which part of the receiving node gets it. */
-public sealed interface NodeMessage permits GatewayMessage, ShardMessage, MemberMessage, Pulse, Probe, RelayedBundle {
-
-    /** Delivers the message to the part of this node that gets it. */
-    void deliver(NodeBus bus);
-}
+/** A message from one node to another. {@link NodeBus} passes it to the part of the receiving node that its type is for. */
+public sealed interface NodeMessage permits GatewayMessage, ShardMessage, MemberMessage, Pulse, Probe, RelayedBundle {}

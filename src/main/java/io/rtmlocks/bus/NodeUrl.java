@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.lock.model.Described;
 
 /**
@@ -11,16 +10,6 @@ import io.rtmlocks.lock.model.Described;
  * @param name the name of the node
  */
 public record NodeUrl(String gateway, String name, String url) implements GatewayMessage, Described {
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.deliverToEachGateway(this);
-    }
-
-    @Override
-    public void deliverTo(GatewayEndpoint endpoint) {
-        endpoint.onNodeUrl(this);
-    }
 
     @Override
     public void describe(FieldWriter out) {

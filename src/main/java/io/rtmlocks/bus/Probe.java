@@ -13,9 +13,4 @@ public record Probe(String node, long number, byte[] padding) implements NodeMes
 
     /** Larger than a jumbo frame, so that a padded probe fills at least one packet of the maximum size. */
     static final int PADDING_BYTES = 10_000;
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.pulses().onProbe(this);
-    }
 }

@@ -9,10 +9,4 @@ package io.rtmlocks.bus;
  * @param relay the node through which this pulse travels; empty for none
  * @param latestProbe the number of the latest {@link Probe} that the sender has written to its connections; 0 for none
  */
-public record Pulse(String node, boolean isReceiverUnheard, String relay, long latestProbe) implements NodeMessage {
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.pulses().onPulse(this);
-    }
-}
+public record Pulse(String node, boolean isReceiverUnheard, String relay, long latestProbe) implements NodeMessage {}

@@ -15,9 +15,4 @@ public record RelayedBundle(String receiver, byte[] body) implements NodeMessage
     byte[] encode() {
         return NodeMessageCodec.encode(List.of(this), FormatVersion.PREVIOUS);
     }
-
-    @Override
-    public void deliver(NodeBus bus) {
-        bus.forward(this);
-    }
 }

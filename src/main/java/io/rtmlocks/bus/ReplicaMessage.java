@@ -1,14 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-
 /** A message between the replicas of a shard. Its bytes are opaque to the bus. */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-public record ReplicaMessage(int shard, byte[] bytes) implements ShardMessage {
-
-    @Override
-    public void deliverTo(ShardEndpoint endpoint) {
-        endpoint.onReplicaMessage(bytes);
-    }
-}
+public record ReplicaMessage(int shard, byte[] bytes) implements ShardMessage {}

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.version.Since;
@@ -52,11 +51,6 @@ public record SessionTransfer(String sessionId, long loginCount, String gateway,
     @Since(22)
     public record GracePeriod(GrantRef grant, long ticketsMillis, long writesMillis) {}
 
-    @Override
-    public void deliverTo(GatewayEndpoint endpoint) {
-        endpoint.onSessionTransfer(this);
-    }
-
     /**
      * The former gateway's answer to a transfer. If that gateway hands the session over, it has closed the session by now.
      *
@@ -76,11 +70,5 @@ public record SessionTransfer(String sessionId, long loginCount, String gateway,
             @Nullable Location location,
             String laterGateway,
             @Since(22) List<GracePeriod> gracePeriods)
-            implements GatewayMessage {
-
-        @Override
-        public void deliverTo(GatewayEndpoint endpoint) {
-            endpoint.onTransferConfirmed(this);
-        }
-    }
+            implements GatewayMessage {}
 }

@@ -7,6 +7,7 @@ import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.ForwardedRequest;
+import io.rtmlocks.bus.GatewayMessage;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
@@ -501,6 +502,21 @@ public final class GatewayVerticle extends VerticleBase {
     /** Passes each message from a shard or another gateway to the part of this gateway that it concerns. */
     private final class Endpoint implements GatewayEndpoint {
 
+        @Override
+        public void onMessage(GatewayMessage message) {
+            switch (message) {
+                case EffectBatch batch -> onEffects(batch);
+                case CommandBatch.Refused refused -> inStream(refused.shard(), stream -> stream.onRefused(refused));
+                case LeaderAnnouncement announcement -> onLeaderAnnouncement(announcement);
+                case BlockList blocks -> inStream(blocks.shard(), stream -> signOuts.onBlocks(blocks));
+                case NodeUrl node -> publicUrls.onNodeUrl(node);
+                case ForwardedRequest request -> requestForwarder.serve(request);
+                case ForwardedRequest.Response response -> requestForwarder.onResponse(response);
+                case SessionTransfer transfer -> locator.onTransfer(transfer);
+                case SessionTransfer.Confirmed confirmed -> locator.onConfirmed(confirmed);
+            }
+        }
+
         /** Handles a message of a shard. A failure ends the stream with that shard. */
         private void inStream(int shard, Consumer<ShardStream> step) {
             if (shardSender.hasShard(shard)) {
@@ -509,8 +525,7 @@ public final class GatewayVerticle extends VerticleBase {
             }
         }
 
-        @Override
-        public void onEffects(EffectBatch batch) {
+        private void onEffects(EffectBatch batch) {
             inStream(batch.shard(), stream -> {
                 if (stream.acceptNext(batch)) {
                     effects.handle(batch, stream);
@@ -518,13 +533,7 @@ public final class GatewayVerticle extends VerticleBase {
             });
         }
 
-        @Override
-        public void onRefused(CommandBatch.Refused refused) {
-            inStream(refused.shard(), stream -> stream.onRefused(refused));
-        }
-
-        @Override
-        public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
+        private void onLeaderAnnouncement(LeaderAnnouncement announcement) {
             if (announcement.bootstrapId().equals(bus.shared().bootstrapIdOf(announcement.shard()))) {
                 bus.shared().onVersionUsed(announcement.version());
             }
@@ -539,38 +548,8 @@ public final class GatewayVerticle extends VerticleBase {
         }
 
         @Override
-        public void onBlocks(BlockList blocks) {
-            inStream(blocks.shard(), stream -> signOuts.onBlocks(blocks));
-        }
-
-        @Override
-        public void onNodeUrl(NodeUrl node) {
-            publicUrls.onNodeUrl(node);
-        }
-
-        @Override
-        public void onForwardedRequest(ForwardedRequest request) {
-            requestForwarder.serve(request);
-        }
-
-        @Override
-        public void onForwardedResponse(ForwardedRequest.Response response) {
-            requestForwarder.onResponse(response);
-        }
-
-        @Override
-        public void onSessionTransfer(SessionTransfer transfer) {
-            locator.onTransfer(transfer);
-        }
-
-        @Override
         public void onNodeGone(String node) {
             locator.onNodeGone(node);
-        }
-
-        @Override
-        public void onTransferConfirmed(SessionTransfer.Confirmed confirmed) {
-            locator.onConfirmed(confirmed);
         }
     }
 }

@@ -5,6 +5,8 @@ import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.bus.ShardMessage;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.OperatorView;
@@ -154,32 +156,15 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     // Messages of gateways and replicas
 
     @Override
-    public void onCommands(CommandBatch batch) {
-        if (leader == null) {
-            bus.send(batch.gateway(), batch.refused());
-        } else {
-            withLeader(present -> present.onCommands(batch));
+    public void onMessage(ShardMessage message) {
+        switch (message) {
+            case CommandBatch batch when leader == null -> bus.send(batch.gateway(), batch.refused());
+            case CommandBatch batch -> withLeader(present -> present.onCommands(batch));
+            case CommandBatch.NoSubscribers notice -> withLeader(present -> present.onNoSubscribers(notice));
+            case EffectBatch.LockLostAck ack -> withLeader(present -> present.onLockLostAck(ack));
+            case BlockList.Wanted wanted -> withLeader(present -> present.sendBlocks(wanted.gateway()));
+            case ReplicaMessage replica -> log.onMessage(replica.bytes());
         }
-    }
-
-    @Override
-    public void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
-        withLeader(present -> present.onNoSubscribers(noSubscribers));
-    }
-
-    @Override
-    public void onLockLostAck(EffectBatch.LockLostAck ack) {
-        withLeader(present -> present.onLockLostAck(ack));
-    }
-
-    @Override
-    public void onBlocksWanted(BlockList.Wanted wanted) {
-        withLeader(present -> present.sendBlocks(wanted.gateway()));
-    }
-
-    @Override
-    public void onReplicaMessage(byte[] message) {
-        log.onMessage(message);
     }
 
     @Override

@@ -6,15 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.RightsMatrix;
-import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
-import io.rtmlocks.bus.ForwardedRequest;
+import io.rtmlocks.bus.GatewayMessage;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.NodeUrl;
-import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -140,7 +136,10 @@ class SessionRightsTest implements GatewayEndpoint {
     }
 
     @Override
-    public void onEffects(EffectBatch batch) {
+    public void onMessage(GatewayMessage message) {
+        if (!(message instanceof EffectBatch batch)) {
+            return;
+        }
         for (Effect effect : batch.effects()) {
             if (isReply(effect)) {
                 replies.add(effect);
@@ -154,29 +153,5 @@ class SessionRightsTest implements GatewayEndpoint {
     }
 
     @Override
-    public void onRefused(CommandBatch.Refused refused) {}
-
-    @Override
-    public void onBlocks(BlockList blocks) {}
-
-    @Override
-    public void onNodeUrl(NodeUrl node) {}
-
-    @Override
-    public void onLeaderAnnouncement(LeaderAnnouncement announcement) {}
-
-    @Override
-    public void onSessionTransfer(SessionTransfer transfer) {}
-
-    @Override
     public void onNodeGone(String node) {}
-
-    @Override
-    public void onTransferConfirmed(SessionTransfer.Confirmed confirmed) {}
-
-    @Override
-    public void onForwardedRequest(ForwardedRequest request) {}
-
-    @Override
-    public void onForwardedResponse(ForwardedRequest.Response response) {}
 }

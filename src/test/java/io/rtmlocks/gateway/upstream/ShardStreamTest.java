@@ -196,7 +196,7 @@ class ShardStreamTest {
         bus.shared().setBootstrapId(SHARD, "first");
         for (String leader : List.of("node.dead", "node.busy")) {
             announceLeader("first", 1, leader);
-            new Pulse("node.busy", false, "", 0).deliver(bus);
+            bus.send(bus.address(), new Pulse("node.busy", false, "", 0));
 
             nowMillis += Times.LEADER_LOST_MILLIS + 1;
             stream.onTick(nowMillis);

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.replica;
 
-import io.rtmlocks.bus.BlockList;
-import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.bus.ShardMessage;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.SnapshotScan;
@@ -198,30 +197,15 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
     public void onCommandsDropped(String gateway) {}
 
     @Override
-    public void onBlocksWanted(BlockList.Wanted wanted) {}
-
-    @Override
     public void onNodeGone() {
         log.onNodeGone();
     }
 
     @Override
-    public void onReplicaMessage(byte[] message) {
-        log.onMessage(message);
-    }
-
-    @Override
-    public void onCommands(CommandBatch batch) {
-        throw new UnsupportedOperationException("no gateway");
-    }
-
-    @Override
-    public void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
-        throw new UnsupportedOperationException("no gateway");
-    }
-
-    @Override
-    public void onLockLostAck(EffectBatch.LockLostAck ack) {
-        throw new UnsupportedOperationException("no gateway");
+    public void onMessage(ShardMessage message) {
+        if (!(message instanceof ReplicaMessage replica)) {
+            throw new UnsupportedOperationException("no gateway");
+        }
+        log.onMessage(replica.bytes());
     }
 }

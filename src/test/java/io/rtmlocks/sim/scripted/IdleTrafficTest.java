@@ -51,7 +51,7 @@ class IdleTrafficTest {
         ShardVerticle shard = node.host(ShardLog.Factory.inMemory());
         for (String other : names(size).subList(1, size)) {
             for (String gateway : List.of(NodeBus.addressOf(other), "1." + NodeBus.addressOf(other))) {
-                shard.onCommands(new CommandBatch(0, gateway, 1, 0, List.of(), List.of(), null, 0));
+                shard.onMessage(new CommandBatch(0, gateway, 1, 0, List.of(), List.of(), null, 0));
             }
         }
         return node.idleBytes();
