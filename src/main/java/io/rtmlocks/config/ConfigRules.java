@@ -113,7 +113,7 @@ record ConfigRules(Config config, ResolvedSettings settings, Purpose purpose) {
                 settings.require(
                         e.isTooEarly(),
                         e.file().equals(Path.of(files.certificate())) ? certificateSetting : keySetting,
-                        String.valueOf(e.getMessage()));
+                        e.reason());
             }
         }
     }
@@ -131,7 +131,7 @@ record ConfigRules(Config config, ResolvedSettings settings, Purpose purpose) {
             try {
                 Credentials.readTrustAnchors(Path.of(file));
             } catch (UnusablePemException e) {
-                settings.markInvalid(setting, String.valueOf(e.getMessage()));
+                settings.markInvalid(setting, e.reason());
             }
         }
     }

@@ -51,7 +51,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
      * @param certificateFile the certificate; its chain may follow in the same file
      * @throws UnusablePemException if a file is unreadable, the key does not match the certificate, or the certificate is not valid now
      */
-    public static Credentials read(Path certificateFile, Path privateKeyFile) throws UnusablePemException {
+    public static Credentials read(Path certificateFile, Path privateKeyFile) {
         List<X509Certificate> chain = readTrustAnchors(certificateFile);
         Credentials credentials = new Credentials(decode(privateKeyFile, Credentials::privateKeyIn), chain);
         Instant now = Instant.now();
@@ -88,7 +88,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
                     return;
                 }
                 if (!isLogged) {
-                    LogEvent.CERTIFICATE_AWAITED.log(LOG, "file", certificateFile, "why", e.getMessage());
+                    LogEvent.CERTIFICATE_AWAITED.log(LOG, "file", certificateFile, "why", e.reason());
                 }
                 TimeUnit.MILLISECONDS.sleep(VALIDITY_CHECK_MILLIS);
             }
@@ -101,11 +101,11 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
     }
 
     /** @throws UnusablePemException if the file contains no readable certificate */
-    public static List<X509Certificate> readTrustAnchors(Path file) throws UnusablePemException {
+    public static List<X509Certificate> readTrustAnchors(Path file) {
         return decode(file, Credentials::certificatesIn);
     }
 
-    private static <T> T decode(Path file, Function<TextFile, T> decoder) throws UnusablePemException {
+    private static <T> T decode(Path file, Function<TextFile, T> decoder) {
         try {
             return decoder.apply(TextFile.read(file));
         } catch (UnreadableFileException e) {

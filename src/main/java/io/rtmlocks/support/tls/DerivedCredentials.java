@@ -107,9 +107,7 @@ public final class DerivedCredentials {
 
     private static final class FixedRandom extends SecureRandom {
 
-        private static final long serialVersionUID = 1L;
-
-        private final transient byte[] bytes;
+        private final byte[] bytes;
 
         FixedRandom(byte[] bytes) {
             this.bytes = bytes.clone();

@@ -5,8 +5,6 @@ import java.security.cert.CertificateException;
 
 /** No trusted authority has signed a server's certificate. The message becomes that of the failed handshake. */
 public final class UnknownAuthorityException extends CertificateException {
-    private static final long serialVersionUID = 1;
-
     private final String server;
 
     UnknownAuthorityException(String server) {

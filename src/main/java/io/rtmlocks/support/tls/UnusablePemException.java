@@ -3,22 +3,20 @@ package io.rtmlocks.support.tls;
 
 import java.nio.file.Path;
 
-/** A PEM file cannot be used. The message contains the reason and the remedy. */
-public final class UnusablePemException extends Exception {
-
-    private static final long serialVersionUID = 1L;
-
-    private final transient Path file;
-
+/** A PEM file cannot be used. The message names the file and the {@link #reason}. */
+public final class UnusablePemException extends IllegalArgumentException {
+    private final Path file;
+    private final String reason;
     private final boolean isTooEarly;
 
-    UnusablePemException(Path file, String message) {
-        this(file, message, false);
+    UnusablePemException(Path file, String reason) {
+        this(file, reason, false);
     }
 
-    UnusablePemException(Path file, String message, boolean isTooEarly) {
-        super(message);
+    UnusablePemException(Path file, String reason, boolean isTooEarly) {
+        super(file + ": " + reason);
         this.file = file;
+        this.reason = reason;
         this.isTooEarly = isTooEarly;
     }
 
@@ -29,5 +27,10 @@ public final class UnusablePemException extends Exception {
 
     public Path file() {
         return file;
+    }
+
+    /** What is wrong with the file, and the remedy. */
+    public String reason() {
+        return reason;
     }
 }

@@ -13,7 +13,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Creates the watched files for a node's certificates and certificate authorities. The methods block while they read the files. */
+/**
+ * Creates the watched files for a node's certificates and certificate authorities. The methods block while they read the files, and throw
+ * an {@link UnusablePemException} if one cannot be used.
+ */
 public final class WatchedCertificates {
     /** The name of the key exchange that Java passes to a trust manager in TLS 1.3, where cipher suites do not specify one. */
     private static final String TLS_13_KEY_EXCHANGE = "UNKNOWN";
@@ -27,7 +30,7 @@ public final class WatchedCertificates {
      */
     public record Mutual(Credentials own, List<X509Certificate> authorities, boolean wasSelfTrusting) {
 
-        private static Mutual read(Path certificate, Path key, Path authority) throws UnusablePemException {
+        private static Mutual read(Path certificate, Path key, Path authority) {
             Credentials own = Credentials.read(certificate, key);
             List<X509Certificate> authorities = Credentials.readTrustAnchors(authority);
             return new Mutual(own, authorities, isTrusted(own, authorities));
@@ -59,41 +62,32 @@ public final class WatchedCertificates {
         }
     }
 
-    private interface PemReader<T> {
-        T read() throws UnusablePemException;
-    }
-
-    /** @throws IllegalArgumentException if a file cannot be used */
     public static WatchedFile<Credentials> ofServer(Path certificate, Path key) {
-        PemReader<Credentials> reader = () -> Credentials.read(certificate, key);
         return new WatchedFile<>(
                 Kind.HTTP_CERTIFICATE,
                 List.of(certificate, key),
-                read(reader),
-                previous -> read(reader),
+                Credentials.read(certificate, key),
+                previous -> Credentials.read(certificate, key),
                 Credentials::certificateChain);
     }
 
     /** The three files are reloaded together: if one of them is unusable, the old content of all three stays in use. */
-    public static WatchedFile<Mutual> ofCluster(Path certificate, Path key, Path authority)
-            throws UnusablePemException {
+    public static WatchedFile<Mutual> ofCluster(Path certificate, Path key, Path authority) {
         return new WatchedFile<>(
                 Kind.CLUSTER_CERTIFICATE,
                 List.of(certificate, key, authority),
                 Mutual.read(certificate, key, authority),
-                previous -> previous.replacedBy(read(() -> Mutual.read(certificate, key, authority))),
+                previous -> previous.replacedBy(Mutual.read(certificate, key, authority)),
                 mutual -> Stream.concat(mutual.own.certificateChain().stream(), latestOf(mutual.authorities).stream())
                         .toList());
     }
 
-    /** @throws IllegalArgumentException if the file cannot be used */
     public static WatchedFile<List<X509Certificate>> ofOutboundAuthorities(Path file) {
-        PemReader<List<X509Certificate>> reader = () -> Credentials.readTrustAnchors(file);
         return new WatchedFile<>(
                 Kind.OUTBOUND_AUTHORITY,
                 List.of(file),
-                read(reader),
-                previous -> read(reader),
+                Credentials.readTrustAnchors(file),
+                previous -> Credentials.readTrustAnchors(file),
                 WatchedCertificates::latestOf);
     }
 
@@ -107,13 +101,5 @@ public final class WatchedCertificates {
                         Function.identity(),
                         BinaryOperator.maxBy(Comparator.comparing(X509Certificate::getNotAfter))))
                 .values());
-    }
-
-    private static <T> T read(PemReader<T> reader) {
-        try {
-            return reader.read();
-        } catch (UnusablePemException e) {
-            throw new IllegalArgumentException(e.file() + ": " + e.getMessage(), e);
-        }
     }
 }
