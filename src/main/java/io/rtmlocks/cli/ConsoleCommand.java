@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import io.rtmlocks.config.Secret;
 import io.rtmlocks.config.ValueRule;
 import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.telemetry.LogEscaper;
 import io.rtmlocks.wire.LockPath;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;
@@ -31,8 +32,6 @@ import picocli.CommandLine.TypeConversionException;
 abstract class ConsoleCommand {
     /** The command has failed. The message is for the user: the reason and the next step. */
     static final class FailedException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final int exitStatus;
 
         FailedException(String message) {
@@ -141,7 +140,7 @@ abstract class ConsoleCommand {
     /** Prints rows in columns that are as wide as their longest text. */
     void printTable(List<List<String>> table) {
         List<List<String>> rows = table.stream()
-                .map(row -> row.stream().map(Output::escaped).toList())
+                .map(row -> row.stream().map(LogEscaper::escaped).toList())
                 .toList();
         int[] widths = new int[rows.getFirst().size()];
         rows.forEach(row -> Arrays.setAll(

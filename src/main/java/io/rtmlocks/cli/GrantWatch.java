@@ -152,10 +152,8 @@ final class GrantWatch {
 
     /** Says who is taking the lock and why, as a phrase to append to a message, such as {@code by bob, "the disk is full"}. */
     static String explanation(Revocation revocation) {
-        LogEscaper text = new LogEscaper().raw(" by ").quotedIfNeeded(revocation.revokedBy());
-        return revocation.reason().isEmpty()
-                ? text.toString()
-                : text.raw(", ").quoted(revocation.reason()).toString();
+        String by = " by " + LogEscaper.quotedIfNeeded(revocation.revokedBy());
+        return revocation.reason().isEmpty() ? by : by + ", " + LogEscaper.quoted(revocation.reason());
     }
 
     /**

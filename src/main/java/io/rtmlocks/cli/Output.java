@@ -13,14 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Output(PrintWriter writer) {
 
-    /** Escapes a text for printing. This is idempotent. */
-    static String escaped(String text) {
-        return new LogEscaper().escaped(text).toString();
-    }
-
     /** Prints exactly one line. */
     void println(@Nullable String line) {
-        writer.println(escaped(String.valueOf(line)));
+        writer.println(LogEscaper.escaped(String.valueOf(line)));
         writer.flush();
     }
 

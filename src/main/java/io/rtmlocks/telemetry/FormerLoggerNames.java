@@ -3,27 +3,19 @@ package io.rtmlocks.telemetry;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import java.util.Map;
+import java.util.List;
 
-/** Keeps a {@code logback.xml} working that names the loggers of an earlier release. */
+/** Keeps a {@code logback.xml} working that uses the audit logger's former name, which the manual still documents. */
 final class FormerLoggerNames {
-    /** The packages of 1.1.0, and the package that each has moved into. */
-    private static final Map<String, String> MOVED_PACKAGES = Map.of(
-            "admin", "node", "api", "gateway", "log", "shard", "raft", "shard", "webhook", "shard", "reload", "support",
-            "tls", "support");
+    private static final String FORMER_PACKAGE = "io.rtmlocks.admin";
 
     private FormerLoggerNames() {}
 
-    /** Gives each logger the level and the appenders that a {@code logback.xml} sets under its name of 1.1.0. */
+    /** Gives the audit logger and its package the level and the appenders that are set under their former names. */
     static void adopt(LoggerContext context) {
-        for (Logger former : context.getLoggerList()) {
-            String[] parts = former.getName().split("[.]", -1);
-            String parent = former.getName().startsWith("io.rtmlocks.") ? MOVED_PACKAGES.get(parts[2]) : null;
-            if (parent == null) {
-                continue;
-            }
-            parts[2] = parent + '.' + parts[2];
-            Logger current = context.getLogger(String.join(".", parts));
+        for (String name : List.of(FORMER_PACKAGE, FORMER_PACKAGE + ".AuditLog")) {
+            Logger former = context.getLogger(name);
+            Logger current = context.getLogger(name.replace(FORMER_PACKAGE, "io.rtmlocks.node.admin"));
             if (current.getLevel() == null) {
                 current.setLevel(former.getLevel());
             }

@@ -2,64 +2,50 @@
 package io.rtmlocks.telemetry;
 
 import io.rtmlocks.wire.UnicodeText;
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
- * Builds a log line. Escapes line breaks, control characters, invisible characters and those that change the direction of writing, so that
- * text from outside can neither forge a line nor control a terminal.
+ * Escapes line breaks, control characters, invisible characters and those that change the direction of writing, so that text from outside
+ * can neither forge a line nor control a terminal.
  */
 public final class LogEscaper {
 
     private static final Pattern UNQUOTED_VALUE = Pattern.compile("[\\w.:/@+-]+");
 
-    private final StringBuilder out = new StringBuilder();
+    private LogEscaper() {}
 
-    /** Appends trusted text without escapes. */
-    public LogEscaper raw(String text) {
-        out.append(text);
-        return this;
+    /** The text as a JSON string. */
+    public static String quoted(String text) {
+        return '"' + escaped(UnicodeText.wellFormed(text).replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
     }
 
-    /** Appends a JSON string. */
-    public LogEscaper quoted(String text) {
-        out.append('"');
-        UnicodeText.wellFormed(text).codePoints().forEach(each -> {
-            if (each == '"' || each == '\\') {
-                out.append('\\');
-            }
-            append(each);
-        });
-        out.append('"');
-        return this;
+    /** Adds quotes if the value contains other characters than those of a simple word. */
+    public static String quotedIfNeeded(String text) {
+        return UNQUOTED_VALUE.matcher(text).matches() ? text : quoted(text);
     }
 
-    /** Appends a value, with quotes if it contains other characters than those of a simple word. */
-    public LogEscaper quotedIfNeeded(String text) {
-        return UNQUOTED_VALUE.matcher(text).matches() ? raw(text) : quoted(text);
+    /** The text with escapes and without quotes. This is idempotent. */
+    public static String escaped(String text) {
+        return text.codePoints().mapToObj(LogEscaper::escaped).collect(Collectors.joining());
     }
 
-    /** Appends text with escapes and without quotes. */
-    public LogEscaper escaped(String text) {
-        text.codePoints().forEach(this::append);
-        return this;
+    private static String escaped(int codePoint) {
+        String character = Character.toString(codePoint);
+        return switch (codePoint) {
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            default -> isHarmless(codePoint) ? character : unicodeEscapes(character);
+        };
     }
 
-    private void append(int codePoint) {
-        switch (codePoint) {
-            case '\n' -> out.append("\\n");
-            case '\r' -> out.append("\\r");
-            case '\t' -> out.append("\\t");
-            default -> {
-                if (isHarmless(codePoint)) {
-                    out.appendCodePoint(codePoint);
-                } else {
-                    for (char each : Character.toChars(codePoint)) {
-                        out.append(String.format(Locale.ROOT, "\\u%04x", (int) each));
-                    }
-                }
-            }
-        }
+    private static String unicodeEscapes(String character) {
+        return character
+                .chars()
+                .mapToObj(unit -> "\\u" + HexFormat.of().toHexDigits((char) unit))
+                .collect(Collectors.joining());
     }
 
     private static boolean isHarmless(int codePoint) {
@@ -73,10 +59,5 @@ public final class LogEscaper {
                     Character.UNASSIGNED -> false;
             default -> true;
         };
-    }
-
-    @Override
-    public String toString() {
-        return out.toString();
     }
 }

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
+import static io.rtmlocks.telemetry.LogEscaper.escaped;
+import static io.rtmlocks.telemetry.LogEscaper.quotedIfNeeded;
+
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.rtmlocks.wire.UnicodeText;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -33,7 +32,7 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
 
     private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-    private static final JsonFactory JSON_FACTORY = new JsonFactory();
+
     private static final byte[] NO_BYTES = new byte[0];
 
     @Override
@@ -53,26 +52,15 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
     }
 
     static String toJson(ILoggingEvent event) {
-        StringWriter line = new StringWriter();
-        try (JsonGenerator json = JSON_FACTORY.createGenerator(line)) {
-            json.writeStartObject();
-            json.writeStringField("time", event.getInstant().toString());
-            json.writeStringField("level", event.getLevel().toString());
-            for (KeyValuePair pair : keyValues(event)) {
-                json.writeObjectField(pair.key, plainValue(pair));
-            }
-            json.writeStringField("message", event.getFormattedMessage());
-            json.writeStringField("logger", event.getLoggerName());
-            IThrowableProxy thrown = event.getThrowableProxy();
-            if (thrown != null) {
-                json.writeStringField(
-                        "error", ThrowableProxyUtil.asString(thrown).stripTrailing());
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        JsonObject json = JsonObject.of(
+                "time", event.getInstant().toString(), "level", event.getLevel().toString());
+        keyValues(event).forEach(pair -> json.put(pair.key, plainValue(pair)));
+        json.put("message", event.getFormattedMessage()).put("logger", event.getLoggerName());
+        IThrowableProxy thrown = event.getThrowableProxy();
+        if (thrown != null) {
+            json.put("error", ThrowableProxyUtil.asString(thrown).stripTrailing());
         }
-        return new LogEscaper().escaped(UnicodeText.wellFormed(line.toString())) + "\n";
+        return escaped(UnicodeText.wellFormed(json.encode())) + "\n";
     }
 
     /** A number or a boolean as it is, and any other value as a string. */
@@ -81,24 +69,21 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
     }
 
     static String toText(ILoggingEvent event) {
-        String level = event.getLevel().toString();
-        LogEscaper out =
-                new LogEscaper().raw(localTime(event)).raw(level.length() < 5 ? " " + level + "  " : " " + level + " ");
+        StringBuilder out =
+                new StringBuilder(String.format(Locale.ROOT, "%s %-5s ", localTime(event), event.getLevel()));
         if (keyValues(event).isEmpty()) {
-            out.raw(shortName(event.getLoggerName())).raw(": ");
+            out.append(shortName(event.getLoggerName()) + ": ");
         }
-        out.escaped(event.getFormattedMessage());
+        out.append(escaped(event.getFormattedMessage()));
         for (KeyValuePair pair : keyValues(event)) {
-            out.raw(" ").escaped(pair.key).raw("=").quotedIfNeeded(String.valueOf(pair.value));
+            out.append(' ' + escaped(pair.key) + '=' + quotedIfNeeded(String.valueOf(pair.value)));
         }
-        out.raw("\n");
+        out.append('\n');
         IThrowableProxy thrown = event.getThrowableProxy();
         if (thrown != null) {
-            ThrowableProxyUtil.asString(thrown)
-                    .lines()
-                    .forEach(line -> out.raw(line.startsWith("\t") ? "  |   " : "  | ")
-                            .escaped(line.strip())
-                            .raw("\n"));
+            for (String line : ThrowableProxyUtil.asString(thrown).lines().toList()) {
+                out.append((line.startsWith("\t") ? "  |   " : "  | ") + escaped(line.strip()) + '\n');
+            }
         }
         return out.toString();
     }
