@@ -22,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 final class ClientCheck {
     /** What the client did, and what it should have done. */
     private static final class Failure extends Exception {
-        private static final long serialVersionUID = 1L;
-
         Failure(String message) {
             super(message);
         }
@@ -57,10 +55,10 @@ final class ClientCheck {
     ClientCheck(ScriptedGateway service, Process client, Consumer<String> report) {
         this.service = service;
         this.report = report;
-        Thread reader = new Thread(
-                () -> client.inputReader(StandardCharsets.UTF_8).lines().forEach(output::add), "client-output");
-        reader.setDaemon(true);
-        reader.start();
+        Thread.ofPlatform()
+                .name("client-output")
+                .daemon()
+                .start(() -> client.inputReader(StandardCharsets.UTF_8).lines().forEach(output::add));
     }
 
     /** Returns whether the client has passed all steps. */

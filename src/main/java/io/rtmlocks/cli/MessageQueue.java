@@ -2,6 +2,7 @@
 package io.rtmlocks.cli;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 
 /**
@@ -10,6 +11,8 @@ import java.util.function.Consumer;
  */
 final class MessageQueue implements Consumer<String> {
     private final Output output;
+    private final ThreadFactory threads =
+            Thread.ofPlatform().name("message").daemon().factory();
     private CompletableFuture<?> printed = CompletableFuture.completedFuture(null);
 
     MessageQueue(Output output) {
@@ -18,15 +21,10 @@ final class MessageQueue implements Consumer<String> {
 
     @Override
     public synchronized void accept(String message) {
-        CompletableFuture<Void> next = printed.thenRunAsync(() -> output.println(message), MessageQueue::startThread);
+        CompletableFuture<Void> next = printed.thenRunAsync(
+                () -> output.println(message), task -> threads.newThread(task).start());
         // If no thread can be started, drop this message but keep printing later ones.
         printed = next.exceptionally(failure -> null);
-    }
-
-    private static void startThread(Runnable task) {
-        Thread thread = new Thread(task, "message");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** Blocks until the messages so far are printed. */

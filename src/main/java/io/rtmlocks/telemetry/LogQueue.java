@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -37,6 +38,8 @@ public final class LogQueue implements AutoCloseable {
 
     private static final long FLUSH_STEP_MILLIS = 1_000;
     private static final String THREAD_NAME = "log-writer";
+    private static final ThreadFactory THREADS =
+            Thread.ofPlatform().name(THREAD_NAME).daemon().factory();
     private static final AtomicLong DROPPED_LINES = new AtomicLong();
 
     private final LoggerContext context;
@@ -44,8 +47,8 @@ public final class LogQueue implements AutoCloseable {
     private final ConfigurationEventListener reconfiguration = this::onConfigurationEvent;
     private final AtomicLong unreportedDrops = new AtomicLong();
     private final BlockingQueue<Runnable> lines = new ArrayBlockingQueue<>(LINES_MAX);
-    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, lines, LogQueue::newThread, (line, full) -> makeRoomFor(line));
+    private final ThreadPoolExecutor writer =
+            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, lines, THREADS, (line, full) -> makeRoomFor(line));
 
     private LogQueue(LoggerContext context) {
         this.context = context;
@@ -59,12 +62,6 @@ public final class LogQueue implements AutoCloseable {
         context.addConfigurationEventListener(queue.reconfiguration);
         queue.attach();
         return queue;
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, THREAD_NAME);
-        thread.setDaemon(true);
-        return thread;
     }
 
     private void onConfigurationEvent(ConfigurationEvent event) {

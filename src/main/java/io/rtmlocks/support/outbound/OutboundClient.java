@@ -71,11 +71,8 @@ public final class OutboundClient {
     private static final int CONNECTIONS_MAX = 1_024;
     private static final int HEADER_BYTES_MAX = 65_536;
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "outbound");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private static final Executor THREADS = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("outbound").daemon().factory());
 
     /** @param body empty in the response to {@link #post} */
     public record Response(int status, MultiMap headers, Buffer body) {}
