@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,8 @@ public final class Admin implements Handler<HttpServerRequest> {
             "js", "text/javascript; charset=utf-8",
             "yaml", "application/yaml; charset=utf-8",
             "svg", "image/svg+xml");
+
+    private static final Pattern PAGE_FILE = Pattern.compile("/admin/[a-z-]+\\.(css|js|svg|yaml)");
 
     private final Vertx vertx;
     private final AdminAccess access;
@@ -271,19 +274,12 @@ public final class Admin implements Handler<HttpServerRequest> {
         return switch (path) {
             case "/admin/" -> "/admin/index.html";
             case "/admin/colours.css" -> "/web-demo/css/colours.css";
-            case "/admin/admin.css", "/admin/favicon.svg", "/admin/openapi.yaml" -> path;
-            case "/admin/admin.js",
-                    "/admin/actions.js",
-                    "/admin/api.js",
-                    "/admin/charts.js",
-                    "/admin/dom.js",
-                    "/admin/login.js",
-                    "/admin/overview.js",
-                    "/admin/text.js",
-                    "/admin/views.js",
-                    "/admin/lock-view.js",
-                    "/admin/user-view.js" -> path;
-            default -> throw new AdminException(404, "no such page: open /admin/");
+            default -> {
+                if (!PAGE_FILE.matcher(path).matches() || Admin.class.getResource(path) == null) {
+                    throw new AdminException(404, "no such page: open /admin/");
+                }
+                yield path;
+            }
         };
     }
 

@@ -3,7 +3,6 @@ package io.rtmlocks.node.admin;
 
 /** A request was refused or failed. Contains the HTTP status and a sentence for the operator. */
 public final class AdminException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private final int status;
     private final boolean canForce;
 

@@ -5,11 +5,11 @@ import io.vertx.core.http.HttpMethod;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Every operation of the JSON API, with its method, its path below {@link #ROOT}, and the fields that its body may have. */
 enum AdminRoute {
@@ -56,6 +56,7 @@ enum AdminRoute {
     private final HttpMethod method;
 
     private final String pathTemplate;
+    private final Pattern pathPattern;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> bodyFields;
@@ -63,6 +64,7 @@ enum AdminRoute {
     AdminRoute(HttpMethod method, String pathTemplate, String... bodyFields) {
         this.method = method;
         this.pathTemplate = pathTemplate;
+        this.pathPattern = Pattern.compile(ROOT + pathTemplate.replaceAll("\\{(\\w+)}", "(?<$1>[^/]*)"));
         this.bodyFields = List.of(bodyFields);
     }
 
@@ -74,35 +76,19 @@ enum AdminRoute {
      * @throws AdminException if the path or the method is unknown
      */
     static Match match(HttpMethod method, String path) {
-        List<String> segments = Arrays.asList(path.substring(ROOT.length()).split("/", -1));
         String allowedMethod = "";
         for (AdminRoute route : values()) {
-            Map<String, String> pathParameters = route.matchPath(segments);
-            if (pathParameters != null && route.method.equals(method)) {
-                return new Match(route, pathParameters);
+            Matcher matcher = route.pathPattern.matcher(path);
+            if (matcher.matches() && route.method.equals(method)) {
+                Map<String, String> parameters = new HashMap<>();
+                matcher.namedGroups().forEach((name, group) -> parameters.put(name, urlDecode(matcher.group(group))));
+                return new Match(route, parameters);
             }
-            allowedMethod = pathParameters == null ? allowedMethod : route.method.name();
+            allowedMethod = matcher.matches() ? route.method.name() : allowedMethod;
         }
         throw allowedMethod.isEmpty()
                 ? new AdminException(404, "no such operation: see /admin/openapi.yaml")
                 : new AdminException(405, "this operation requires the method " + allowedMethod);
-    }
-
-    private @Nullable Map<String, String> matchPath(List<String> segments) {
-        String[] templateSegments = pathTemplate.split("/");
-        if (templateSegments.length != segments.size()) {
-            return null;
-        }
-        Map<String, String> pathParameters = new HashMap<>();
-        for (int i = 0; i < templateSegments.length; i++) {
-            if (templateSegments[i].startsWith("{")) {
-                pathParameters.put(
-                        templateSegments[i].substring(1, templateSegments[i].length() - 1), urlDecode(segments.get(i)));
-            } else if (!templateSegments[i].equals(segments.get(i))) {
-                return null;
-            }
-        }
-        return pathParameters;
     }
 
     /** Encodes a text as one segment of a path. */
