@@ -28,7 +28,6 @@ import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -283,21 +282,13 @@ final class DataFolder extends VerticleBase implements MemberStorage {
                 bootstraps.put(
                         each.getKey(),
                         new StoredBootstrap(
-                                decodeBootstrap(replica.bootstrap()),
+                                NodeState.decode(() -> ShardBootstrap.decode(replica.bootstrap())),
                                 replica.isVoter(),
                                 replica.group(),
                                 replica.isSuspended()));
             }
         }
         return bootstraps;
-    }
-
-    private static ShardBootstrap decodeBootstrap(byte[] stored) throws StorageException {
-        try {
-            return ShardBootstrap.decode(stored);
-        } catch (BadMessageException e) {
-            throw NodeState.ofLaterRelease(e);
-        }
     }
 
     @Override

@@ -58,23 +58,29 @@ record NodeState(
         if (found == null) {
             return null;
         }
-        try {
+        return decode(() -> {
             NodeState state = CODEC.decode(new BinaryReader(found));
             if (state.usedVersion > FormatVersion.CURRENT) {
                 throw new BadMessageException(
                         "version " + state.usedVersion + ", but this release supports up to " + FormatVersion.CURRENT);
             }
             return state;
-        } catch (BadMessageException e) {
-            throw ofLaterRelease(e);
-        }
+        });
     }
 
-    /** The checksums of the folder were right, so data that cannot be decoded comes from a later release. */
-    static StorageException ofLaterRelease(BadMessageException e) {
-        return new StorageException(
-                "the folder was written by a newer release: run that release, or restore a backup from before the upgrade ("
-                        + e.getMessage() + ")");
+    interface Decoding<T> {
+        T run() throws BadMessageException, StorageException;
+    }
+
+    /** Decodes a part of the folder. Its checksums were right, so data that cannot be decoded comes from a later release. */
+    static <T> T decode(Decoding<T> decoding) throws StorageException {
+        try {
+            return decoding.run();
+        } catch (BadMessageException e) {
+            throw new StorageException(
+                    "the folder was written by a newer release: run that release, or restore a backup from before the upgrade ("
+                            + e.getMessage() + ")");
+        }
     }
 
     NodeState withUsedVersion(int version) {

@@ -9,7 +9,6 @@ import io.rtmlocks.shard.log.StoredTable;
 import io.rtmlocks.shard.raft.StoredReplica;
 import io.rtmlocks.shard.storage.ShardContents;
 import io.rtmlocks.shard.storage.StorageException;
-import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -101,10 +100,7 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
         if (contents.lastIndex() == 0) {
             return emptyTable();
         }
-        try {
-            return backup.isClusterMember() ? StoredReplica.read(contents) : StoredTable.read(contents);
-        } catch (BadMessageException e) {
-            throw NodeState.ofLaterRelease(e);
-        }
+        return NodeState.decode(
+                () -> backup.isClusterMember() ? StoredReplica.read(contents) : StoredTable.read(contents));
     }
 }

@@ -6,7 +6,6 @@ import io.rtmlocks.shard.storage.LogUnavailableException;
 import io.rtmlocks.shard.storage.ShardContents;
 import io.rtmlocks.shard.storage.ShardStorage;
 import io.rtmlocks.shard.storage.StorageException;
-import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
@@ -29,11 +28,7 @@ final class StoredIdentity {
      */
     static @Nullable ClusterIdentity read(ShardContents node) throws StorageException {
         byte[] found = node.state().get(NodeState.IDENTITY_KEY);
-        try {
-            return found == null ? null : CODEC.decode(new BinaryReader(found));
-        } catch (BadMessageException e) {
-            throw NodeState.ofLaterRelease(e);
-        }
+        return found == null ? null : NodeState.decode(() -> CODEC.decode(new BinaryReader(found)));
     }
 
     /** @return false if the disk takes no writes now */

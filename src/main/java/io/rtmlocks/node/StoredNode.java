@@ -10,7 +10,6 @@ import io.rtmlocks.shard.raft.StoredReplica;
 import io.rtmlocks.shard.storage.FolderCheck;
 import io.rtmlocks.shard.storage.ShardContents;
 import io.rtmlocks.shard.storage.StorageException;
-import io.rtmlocks.wire.binary.BadMessageException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,32 +20,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The data folder of a node that does not run, or a backup of one. Reading changes nothing in it. */
-public final class StoredNode {
-    private final Path path;
-    private final FolderCheck folder;
-    private final @Nullable NodeState state;
-
-    private StoredNode(Path path, FolderCheck folder, @Nullable NodeState state) {
-        this.path = path;
-        this.folder = folder;
-        this.state = state;
-    }
+/**
+ * The data folder of a node that does not run, or a backup of one. Reading changes nothing in it.
+ *
+ * @param folder the result of checking the folder. Unlike {@link #shards}, it includes the node's own metadata
+ * @param state null if the node's own metadata is missing
+ */
+public record StoredNode(
+        Path path, FolderCheck folder, @Nullable NodeState state) {
 
     /** @throws StorageException if a process uses the folder, or if it is no data folder, or cannot be read */
     public static StoredNode read(Path path) throws StorageException {
         FolderCheck folder = FolderCheck.of(path);
         ShardContents node = folder.shards().get(NodeState.STORAGE);
         return new StoredNode(path, folder, node == null ? null : NodeState.read(node));
-    }
-
-    public Path path() {
-        return path;
-    }
-
-    /** The result of checking the folder. Unlike {@link #shards}, it includes the node's own metadata, such as its {@link NodeState}. */
-    public FolderCheck folder() {
-        return folder;
     }
 
     /** The shards with data in the folder, by number. */
@@ -62,12 +49,8 @@ public final class StoredNode {
      */
     @Nullable
     ShardBootstrap bootstrapOf(int shard) throws StorageException {
-        try {
-            byte[] stored = ReplicaStorage.bootstrapIn(folder, shard);
-            return stored.length == 0 ? null : ShardBootstrap.decode(stored);
-        } catch (BadMessageException e) {
-            throw NodeState.ofLaterRelease(e);
-        }
+        byte[] stored = NodeState.decode(() -> ReplicaStorage.bootstrapIn(folder, shard));
+        return stored.length == 0 ? null : NodeState.decode(() -> ShardBootstrap.decode(stored));
     }
 
     /** The cluster that the folder belongs to, for an operator. */
@@ -94,14 +77,11 @@ public final class StoredNode {
     /** The time of the last command in the intact shards. Empty if they have only snapshots, which do not record it. */
     public Optional<Instant> lastChange() throws StorageException {
         List<ShardLogEntry> entries = new ArrayList<>();
-        try {
-            for (ShardContents shard : shards().values()) {
-                if (shard.damage() == null) {
-                    entries.addAll(isClusterMember() ? StoredReplica.entriesOf(shard) : StoredTable.entriesOf(shard));
-                }
+        for (ShardContents shard : shards().values()) {
+            if (shard.damage() == null) {
+                entries.addAll(NodeState.decode(
+                        () -> isClusterMember() ? StoredReplica.entriesOf(shard) : StoredTable.entriesOf(shard)));
             }
-        } catch (BadMessageException e) {
-            throw NodeState.ofLaterRelease(e);
         }
         return entries.stream()
                 .map(entry -> Instant.ofEpochMilli(entry.moment().utcMillis()))
@@ -110,11 +90,11 @@ public final class StoredNode {
 
     /** The number of shards, including those without data in the folder. */
     public int shardCount() {
-        return state().shardCount();
+        return knownState().shardCount();
     }
 
     public boolean isClusterMember() {
-        return state().isClusterMember();
+        return knownState().isClusterMember();
     }
 
     /** Whether the node's own metadata in the folder is present and intact. If not, a cluster node must start with a new folder. */
@@ -125,7 +105,7 @@ public final class StoredNode {
                                 && each.getValue().damage() != null);
     }
 
-    private NodeState state() {
+    private NodeState knownState() {
         if (state == null) {
             throw new IllegalStateException("the properties of the node are damaged");
         }
