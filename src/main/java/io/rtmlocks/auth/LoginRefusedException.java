@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A login or a ticket was refused. The message tells the client why, and contains no secret. */
 public final class LoginRefusedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final ErrorCode code;
     private final @Nullable String missingKeyId;
 

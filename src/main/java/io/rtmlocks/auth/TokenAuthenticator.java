@@ -64,11 +64,12 @@ public record TokenAuthenticator(
     private Access access(@Nullable String userId, @Nullable String token) {
         TokenVerifier.VerifiedToken verified = verifier.verify(token, clock.millis());
         if (userId != null && !verified.isFor(userId)) {
-            throw LoginRefusedException.invalid("the token is for another user (" + verifier.userClaim() + ")");
+            throw LoginRefusedException.invalid(
+                    "the token is for another user (" + verifier.claimRules().userClaim() + ")");
         }
         if (!verified.userId().equals(userId) && !NameRules.isLegal(verified.userId())) {
-            throw LoginRefusedException.invalid(
-                    "the token's user (" + verifier.userClaim() + ") " + NameRules.problem(verified.userId()));
+            throw LoginRefusedException.invalid("the token's user ("
+                    + verifier.claimRules().userClaim() + ") " + NameRules.problem(verified.userId()));
         }
         return new Access(
                 verified.userId(),

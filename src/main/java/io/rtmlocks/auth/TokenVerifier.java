@@ -34,32 +34,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nimbus parses the token and checks its signature. The claims are decoded only after that, and by Jackson, because Nimbus rounds an
  * integer beyond 64 bits, and such an integer can be a user's id.
+ *
+ * @param algorithms the accepted signature algorithms
+ * @param keys supplies the current keys of all algorithms; called for each token
+ * @param leewayMillis for how long a token is accepted before its {@code nbf}, and after it has expired
  */
-public final class TokenVerifier {
+public record TokenVerifier(
+        Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys, long leewayMillis) {
 
     /** The accepted difference between the clocks of the signer and of this node. */
     static final long LEEWAY_MS = 5_000;
 
-    private final Set<TokenAlgorithm> algorithms;
-    private final ClaimRules claimRules;
-    private final Supplier<List<TokenKey>> keys;
-    private final long leewayMillis;
-
-    /**
-     * @param algorithms the accepted signature algorithms
-     * @param keys supplies the current keys of all algorithms; called for each token
-     */
-    public TokenVerifier(Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys) {
-        this(algorithms, claimRules, keys, LEEWAY_MS);
+    public TokenVerifier {
+        algorithms = EnumSet.copyOf(algorithms);
     }
 
-    /** @param leewayMillis for how long a token is accepted before its {@code nbf}, and after it has expired */
-    TokenVerifier(
-            Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys, long leewayMillis) {
-        this.algorithms = EnumSet.copyOf(algorithms);
-        this.claimRules = claimRules;
-        this.keys = keys;
-        this.leewayMillis = leewayMillis;
+    public TokenVerifier(Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys) {
+        this(algorithms, claimRules, keys, LEEWAY_MS);
     }
 
     /**
@@ -136,10 +127,6 @@ public final class TokenVerifier {
     /** Whether there is a key for at least one accepted algorithm. Without one, every token is refused. */
     public boolean hasUsableKey() {
         return keys.get().stream().anyMatch(key -> key.isForAnyOf(algorithms));
-    }
-
-    String userClaim() {
-        return claimRules.userClaim();
     }
 
     private static JWSObject parse(String token) {

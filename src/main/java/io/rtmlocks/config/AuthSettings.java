@@ -52,12 +52,6 @@ public record AuthSettings(
         String pictureClaim) {
     static final String NO_RIGHTS = "none";
 
-    public AuthSettings {
-        algorithms = Set.copyOf(algorithms);
-        requiredClaims = List.copyOf(requiredClaims);
-        defaultAllow = List.copyOf(defaultAllow);
-    }
-
     /** Whether clients need a token. */
     public enum Mode {
         /** A client logs in with any user id and without a token. */

@@ -117,11 +117,6 @@ public record Config(
             int threads,
             boolean demo) {
 
-        public HttpSettings {
-            allowedOrigins = List.copyOf(allowedOrigins);
-            trustedProxies = List.copyOf(trustedProxies);
-        }
-
         /** The root URL with this port, for a browser or program on this machine. Ends with a slash. */
         public String url(int actualPort) {
             return HostAddress.url(scheme(), host, actualPort);
@@ -144,7 +139,7 @@ public record Config(
         }
 
         /** @throws UnusablePemException when one of the files cannot be used */
-        public Credentials read() throws UnusablePemException {
+        public Credentials read() {
             return Credentials.read(Path.of(certificate), Path.of(key));
         }
 
@@ -208,10 +203,6 @@ public record Config(
             String secretAlso,
             TlsFiles tls,
             String tlsAuthority) {
-        public ClusterSettings {
-            members = List.copyOf(members);
-        }
-
         public boolean isSingleNode() {
             return members.isEmpty();
         }

@@ -5,9 +5,7 @@ import java.util.List;
 
 /** The configuration is invalid. Contains every problem, one sentence each. */
 public final class ConfigException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
-    private final transient List<String> problems;
+    private final List<String> problems;
 
     ConfigException(List<String> problems) {
         super(String.join("\n", problems));

@@ -37,7 +37,7 @@ record ConfigReader(ResolvedSettings settings) {
                     Set.class,
                     text -> ValueRule.splitList(text).stream()
                             .map(name -> TokenAlgorithm.valueOf(name.toUpperCase(Locale.ROOT)))
-                            .collect(Collectors.toSet())),
+                            .collect(Collectors.toUnmodifiableSet())),
             Map.entry(AuthSettings.Mode.class, text -> AuthSettings.Mode.valueOf(text.toUpperCase(Locale.ROOT))));
 
     static Config read(ResolvedSettings settings) {

@@ -13,12 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BadFrameException extends Exception {
 
-    private static final long serialVersionUID = 1L;
-
-    private final transient ErrorCode code;
+    private final ErrorCode code;
     private final boolean isProtocolViolation;
     private final long id;
-    private final transient @Nullable Operation operation;
+    private final @Nullable Operation operation;
 
     /** @param id the id of the request; 0 if the frame has no readable id */
     BadFrameException(

@@ -14,15 +14,9 @@ import java.util.Map;
  * Writes fields as a JSON object, and escapes all characters outside printable ASCII. Stored strings can contain unpaired surrogates, so
  * each string is made {@linkplain UnicodeText#wellFormed well-formed} as it is written.
  */
-final class JsonText implements Described.FieldWriter {
+record JsonText(JsonGenerator json) implements Described.FieldWriter {
 
     private static final JsonFactory JSON = new JsonFactory();
-
-    private final JsonGenerator json;
-
-    JsonText(JsonGenerator json) {
-        this.json = json;
-    }
 
     /** Writes one JSON value. */
     interface Value {

@@ -45,7 +45,8 @@ final class PackedList {
         for (Described object : objects) {
             Row row = new Row();
             object.describe(row);
-            Group group = groups.computeIfAbsent(row.shape.toString(), shape -> new Group(groups.size(), row.names));
+            Group group = groups.computeIfAbsent(
+                    row.shape.toString(), shape -> new Group(groups.size(), row.names, new ArrayList<>()));
             group.rows.add(row.values);
             order[index++] = group.number;
         }
@@ -65,15 +66,7 @@ final class PackedList {
     /**
      * Objects that have the same fields, and agree on which of them are empty (see {@link Row}). They are written as one set of columns.
      */
-    private static final class Group {
-        private final int number;
-        private final List<String> names;
-        private final List<List<Object>> rows = new ArrayList<>();
-
-        Group(int number, List<String> names) {
-            this.number = number;
-            this.names = names;
-        }
+    private record Group(int number, List<String> names, List<List<Object>> rows) {
 
         void writeTo(JsonGenerator json) throws IOException {
             Map<String, List<Object>> differing = new LinkedHashMap<>();

@@ -3,8 +3,6 @@ package io.rtmlocks.support.text;
 
 /** A file cannot be read as text. The message gives the cause, but neither the name of the file nor any of its content. */
 public final class UnreadableFileException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     UnreadableFileException(String reason) {
         super(reason);
     }

@@ -35,30 +35,10 @@ public final class SnapshotWriter {
     private long replyBytes;
     private long bytesInParts;
 
-    /** One of the snapshot's lists, such as its channels. The size is written first, and then one element in each step. */
-    private final class Section<T> {
-        private final int size;
-        private final Iterator<T> elements;
-        private final Consumer<T> writer;
-        private boolean hasBegun;
-
-        Section(int size, Iterator<T> elements, Consumer<T> writer) {
-            this.size = size;
-            this.elements = elements;
-            this.writer = writer;
-        }
-
-        /** @return false if nothing was left */
-        boolean writeNext() {
-            if (!hasBegun) {
-                hasBegun = true;
-                out.number(size);
-            } else if (elements.hasNext()) {
-                writer.accept(elements.next());
-            } else {
-                return false;
-            }
-            return true;
+    /** Values that are written one in each step. */
+    private record Section<T>(Iterator<T> values, Consumer<T> writer) {
+        void writeNext() {
+            writer.accept(values.next());
         }
     }
 
@@ -67,8 +47,8 @@ public final class SnapshotWriter {
         this(scan.header(), partBytes);
         addJournal(scan.header(), scan.journalSize(), scan.journal());
         addCallRecords(scan.header(), scan.callRecordCount(), scan.callRecords());
-        sections.add(new Section<>(scan.channelCount(), scan.channels(), this::writeChannel));
-        sections.add(new Section<>(scan.sessionCount(), scan.sessions(), this::writeSession));
+        addList(scan.channelCount(), scan.channels(), this::writeChannel);
+        addList(scan.sessionCount(), scan.sessions(), this::writeSession);
     }
 
     /** @param partBytes the size at which a part ends */
@@ -80,10 +60,8 @@ public final class SnapshotWriter {
                 snapshot.header(),
                 snapshot.callRecords().size(),
                 snapshot.callRecords().iterator());
-        sections.add(
-                new Section<>(snapshot.channels().size(), snapshot.channels().iterator(), this::writeChannel));
-        sections.add(
-                new Section<>(snapshot.sessions().size(), snapshot.sessions().iterator(), this::writeSession));
+        addList(snapshot.channels().size(), snapshot.channels().iterator(), this::writeChannel);
+        addList(snapshot.sessions().size(), snapshot.sessions().iterator(), this::writeSession);
     }
 
     private SnapshotWriter(Snapshot.Header header, int partBytes) {
@@ -97,15 +75,21 @@ public final class SnapshotWriter {
         return new SnapshotWriter(snapshot, targetPartBytes).finish().parts();
     }
 
+    /** One of the snapshot's lists, such as its channels. Its size comes first. */
+    private <T> void addList(int size, Iterator<T> elements, Consumer<T> writer) {
+        sections.add(new Section<>(List.of((long) size).iterator(), out::number));
+        sections.add(new Section<>(elements, writer));
+    }
+
     private void addJournal(Snapshot.Header header, int size, Iterator<JournalEntry> entries) {
         if (header.journal() != null) {
-            sections.add(new Section<>(size, entries, entry -> SnapshotCodec.JOURNAL_ENTRY.encode(out, entry)));
+            addList(size, entries, entry -> SnapshotCodec.JOURNAL_ENTRY.encode(out, entry));
         }
     }
 
     private void addCallRecords(Snapshot.Header header, int size, Iterator<CallRecord> records) {
         if (header.hasCallRecords()) {
-            sections.add(new Section<>(size, records, record -> SnapshotCodec.CALL_RECORD.encode(out, record)));
+            addList(size, records, record -> SnapshotCodec.CALL_RECORD.encode(out, record));
         }
     }
 
@@ -120,7 +104,9 @@ public final class SnapshotWriter {
             if (sections.isEmpty()) {
                 return true;
             }
-            if (!sections.element().writeNext()) {
+            if (sections.element().values.hasNext()) {
+                sections.element().writeNext();
+            } else {
                 sections.remove();
             }
             if (out.size() >= partBytes) {
