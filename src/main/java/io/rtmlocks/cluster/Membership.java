@@ -131,9 +131,12 @@ public final class Membership implements MemberSource {
                 .with(options)
                 .withClusterManager(directory)
                 .buildClustered()
-                .compose(vertx -> tls.followFiles(vertx.eventBus())
-                        .map(files -> new JoinedNode(
-                                vertx, membership, directory.busContext(), directory.pulseContext(), files)))
+                .map(vertx -> new JoinedNode(
+                        vertx,
+                        membership,
+                        directory.busContext(),
+                        directory.pulseContext(),
+                        tls.followFiles(vertx.eventBus())))
                 .onFailure(failure -> runOnNewThread(hazelcast::shutdown));
     }
 

@@ -66,7 +66,8 @@ class TlsTest {
         certificate = directory.resolve("tls.pem");
         key = directory.resolve("tls.key");
         installCertificate(new TestCertificate(directory, "first"));
-        node = RunningNode.with("http.tlsCertificate", certificate.toString(), "http.tlsKey", key.toString());
+        node = RunningNode.with(
+                "http.threads", "2", "http.tlsCertificate", certificate.toString(), "http.tlsKey", key.toString());
     }
 
     @AfterEach
@@ -101,6 +102,9 @@ class TlsTest {
         installCertificate(new TestCertificate(directory, "second"));
 
         await().atMost(TIMEOUT).until(() -> serverCertificateName().equals("CN=second"));
+        assertThat(List.of(serverCertificateName(), serverCertificateName()))
+                .as("the certificates of both gateways")
+                .containsOnly("CN=second");
         assertThat(alice.call("ping").getInteger("errorCode")).isZero();
     }
 

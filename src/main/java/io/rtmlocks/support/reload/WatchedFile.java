@@ -62,6 +62,7 @@ public final class WatchedFile<T> implements Supplier<T> {
     private final Function<T, List<X509Certificate>> certificates;
     private volatile T value;
     private volatile boolean isStale;
+    private volatile Runnable onChange = () -> {};
     private @Nullable List<ByteBuffer> contentInUse;
     private @Nullable List<ByteBuffer> unusableContent;
     private boolean isProblemLogged;
@@ -96,6 +97,11 @@ public final class WatchedFile<T> implements Supplier<T> {
         details = newDetails;
     }
 
+    /** Sets what runs, on the thread of {@link #reload}, after each change of the value. */
+    public void onChange(Runnable action) {
+        onChange = action;
+    }
+
     /** The value in use. Never blocks. */
     @Override
     public T get() {
@@ -127,6 +133,7 @@ public final class WatchedFile<T> implements Supplier<T> {
         isStale = false;
         boolean isNew = !value.equals(previous);
         if (isNew) {
+            onChange.run();
             lineOf(kind.changed).log();
         }
         return isNew;
