@@ -27,11 +27,21 @@ public final class Main {
         LogSettings.initialize(System.getenv());
         ensureCommonPoolThreads();
         String[] arguments = NativeText.arguments(args);
+        String command = arguments.length == 0 ? "" : arguments[0];
+        if (command.equals("exec")) {
+            skipLogback();
+        }
         System.exit(RootCommand.ofThisProcess()
-                .commandLine(arguments.length == 0 ? "" : arguments[0])
+                .commandLine(command)
                 .setOut(NativeText.writerTo(FileDescriptor.out))
                 .setErr(NativeText.writerTo(FileDescriptor.err))
                 .execute(arguments));
+    }
+
+    /** In exec, only Java-WebSocket asks for a logger, and starting Logback for it would delay the command by about a fifth. */
+    private static void skipLogback() {
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        System.setProperty("slf4j.internal.verbosity", "WARN");
     }
 
     /** With a common pool of one thread, Hazelcast starts a new thread for each completed call. */
