@@ -8,8 +8,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.rtmlocks.wire.UnicodeText;
-import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -32,7 +36,7 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
 
     private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-
+    private static final JsonFactory JSON_FACTORY = new JsonFactory();
     private static final byte[] NO_BYTES = new byte[0];
 
     @Override
@@ -51,16 +55,28 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
         return line.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** Does not use Vert.x, which logs while it loads its JSON codec. */
     static String toJson(ILoggingEvent event) {
-        JsonObject json = JsonObject.of(
-                "time", event.getInstant().toString(), "level", event.getLevel().toString());
-        keyValues(event).forEach(pair -> json.put(pair.key, plainValue(pair)));
-        json.put("message", event.getFormattedMessage()).put("logger", event.getLoggerName());
-        IThrowableProxy thrown = event.getThrowableProxy();
-        if (thrown != null) {
-            json.put("error", ThrowableProxyUtil.asString(thrown).stripTrailing());
+        StringWriter line = new StringWriter();
+        try (JsonGenerator json = JSON_FACTORY.createGenerator(line)) {
+            json.writeStartObject();
+            json.writeStringField("time", event.getInstant().toString());
+            json.writeStringField("level", event.getLevel().toString());
+            for (KeyValuePair pair : keyValues(event)) {
+                json.writeObjectField(pair.key, plainValue(pair));
+            }
+            json.writeStringField("message", event.getFormattedMessage());
+            json.writeStringField("logger", event.getLoggerName());
+            IThrowableProxy thrown = event.getThrowableProxy();
+            if (thrown != null) {
+                json.writeStringField(
+                        "error", ThrowableProxyUtil.asString(thrown).stripTrailing());
+            }
+            json.writeEndObject();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return escaped(UnicodeText.wellFormed(json.encode())) + "\n";
+        return escaped(UnicodeText.wellFormed(line.toString())) + "\n";
     }
 
     /** A number or a boolean as it is, and any other value as a string. */
