@@ -1014,8 +1014,8 @@ export class LockLostError extends RtmError {
  * A loop can make 100,000 calls without awaiting them. Up to a thousand of each kind are under way, and 300 for one lock. The others wait
  * in the client, and so does any call that must not overtake them, even a release. A call that still finds no room after
  * `requestTimeoutMs`, or after its own `timeoutMs`, fails with -14009 and has no effect. Releases, commits, cancellations and waits without
- * a timeout stay until it is their turn. A logout or leaving the page begins the waiting calls without a pause, and `keepLock` or a handle
- * those for its lock.
+ * a timeout stay until it is their turn. A logout or leaving the page begins the waiting calls without a pause. `keepLock` and handles
+ * wait only for the calls for their lock.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
  * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release or a cancellation is sent at once,

@@ -460,6 +460,104 @@ test(
   }),
 );
 
+const OTHER = { ...DOC, lockName: "other" };
+
+/** Lets an acquire and its guarded write wait, while the release of `withLock` runs an abort listener. Returns the write's outcome. */
+async function writeBesideListener({ advance, alice }, listener) {
+  let outcomes;
+  await alice.lock.withLock({ ...ONE, channel: "first" }, ({ signal }) => {
+    signal.addEventListener("abort", listener);
+    fillLanes(alice);
+    watch([alice.lock.acquireLock({ ...OTHER, create: true })]);
+    outcomes = watch([write(alice, OTHER)]);
+  });
+  while (outcomes().includes("pending")) await advance(100);
+  return outcomes()[0];
+}
+
+for (const [name, call] of Object.entries({ keepLock: (rtm) => rtm.lock.keepLock(OTHER, nothing), logout: (rtm) => rtm.logout() })) {
+  test(
+    `guardedWrite_followsItsAcquire_ifAnAbortListenerCalls_${name}`,
+    inMemory(async (world) => assert.equal(await writeBesideListener(world, () => call(world.alice)), "ok")),
+  );
+}
+
+test(
+  "guardedWrite_isSentAfterItsAcquire_ifAnAbortListenerStealsTheLock",
+  inMemory(async (world) => {
+    await writeBesideListener(world, () => watch([world.alice.locks(OTHER.channel).request(OTHER.lockName, { steal: true }, nothing)]));
+    assert.equal(world.sent.find(({ lockName }) => lockName === OTHER.lockName).op, "acquireLock");
+  }),
+);
+
+test(
+  "guardedWrite_followsItsAcquire_ifAnAbortListenerCallsBoth",
+  inMemory(async ({ advance, alice }) => {
+    let outcomes;
+    const callBoth = () => (outcomes = watch([alice.lock.acquireLock({ ...OTHER, create: true }), write(alice, OTHER)]));
+    await alice.lock.withLock(ONE, ({ signal }) => signal.addEventListener("abort", callBoth));
+    await advance(100);
+    assert.deepEqual(outcomes(), ["ok"]);
+  }),
+);
+
+/** Calls `keepLock` behind a batch for its lock, and returns what it has been told so far. */
+function keepBehindBatch(rtm) {
+  const told = [];
+  watch(times(BATCH, () => rtm.lock.setLock(DOC)));
+  const stop = rtm.lock.keepLock(DOC, (grant, reason) => told.push(grant ? "granted" : reason?.detail?.cause));
+  return { told, stop };
+}
+
+test(
+  "keepLock_followsTheCallsForItsLock_besideAnotherBatch",
+  inMemory(async (world) => {
+    watch(batchOf(world.alice, { channel: "busy" }));
+    const { told } = keepBehindBatch(world.alice);
+    await world.advance(3000);
+    const ops = world.sent.filter(({ channel }) => channel === DOC.channel).map(({ op }) => op);
+    assert.deepEqual([told, ops.indexOf("acquireLock")], [["granted"], BATCH]);
+  }),
+);
+
+test(
+  "keepLockBehindABatch_outlastsALongOutage",
+  inMemory(async ({ service, advance, alice }) => {
+    service.disconnect("alice");
+    await advance(100_000);
+    const { told } = keepBehindBatch(alice);
+    while (alice.linkState !== "SUSPENDED") await advance(1000);
+    service.reconnect("alice");
+    await advance(60_000);
+    assert.deepEqual(told, ["granted"]);
+  }),
+);
+
+for (const [name, end] of Object.entries({ stop: (rtm, stop) => stop(), logout: (rtm) => rtm.logout().then(rtm.login) })) {
+  test(
+    `keepLockBehindABatch_endsWith_${name}`,
+    inMemory(async ({ advance, alice, ops }) => {
+      const { told, stop } = keepBehindBatch(alice);
+      end(alice, stop);
+      await advance(10_000);
+      assert.deepEqual([told, ops().includes("acquireLock")], [[], false]);
+    }),
+  );
+}
+
+test(
+  "keepLockBehindABatch_stopsIfItsChannelIsRemoved",
+  inMemory(async ({ service, advance, alice, bob }) => {
+    alice.lock.keepLock(OTHER, nothing);
+    await advance(10);
+    times(BATCH, () => service.refuseNext("setLock", RATE_LIMITED));
+    const { told } = keepBehindBatch(alice);
+    await bob.removeChannel(DOC.channel);
+    await advance(10);
+    assert.deepEqual(told, ["CHANNEL_REMOVED"]);
+  }),
+);
+
 const acquire = (rtm, i) => rtm.lock.acquireLock({ ...row(i), retry: true });
 
 /** Each makes its calls with `loop`. */
@@ -477,6 +575,10 @@ const LOOPS = {
   writesAndARemoval(rtm, loop) {
     loop(() => write(rtm, { channel: DOC.channel }));
     watch([rtm.removeChannel(DOC.channel)]);
+  },
+  settingsAndKeepLock(rtm, loop) {
+    loop(() => rtm.lock.setLock(DOC));
+    rtm.lock.keepLock(DOC, nothing);
   },
   webLocksAndAQuery(rtm, loop) {
     const locks = rtm.locks(DOC.channel);

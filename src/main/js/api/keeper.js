@@ -5,7 +5,7 @@
  * safely run app code that calls the client.
  */
 import { readTakeOver } from "../base/arguments.js";
-import { BUSY, refusal } from "../base/errors.js";
+import { BUSY, forbidsRetry, refusal } from "../base/errors.js";
 import { STANDING } from "../locks/claim-policies.js";
 import { isDone, isHolding, isShared } from "../locks/claim.js";
 /** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
@@ -13,7 +13,7 @@ import { isDone, isHolding, isShared } from "../locks/claim.js";
 
 /** @param {import("../session/session.js").Session} session @param {ClaimOptions} options @param {ClaimListener} listener */
 export function createKeeper(session, options, listener) {
-  const { claims, connection } = session;
+  const { backlog, claims, connection } = session;
   /** @template {unknown[]} A @param {(...args: A) => void} [tell] */
   const later = (tell) => (/** @type {A} */ ...args) => tell && queueMicrotask(() => tell(...args));
   const onRefusal = later(listener.onRefusal);
@@ -36,19 +36,36 @@ export function createKeeper(session, options, listener) {
     if (!hasEnded) listener.onGrant(grant);
   };
 
+  /** @param {RtmError} [error] */
+  const onEnd = (error) => {
+    connection.refusalListeners.delete(onLoginRefused);
+    later(listener.onEnd)(error);
+  };
+
+  /** Begins the claim after the app's earlier calls for its lock. */
+  const begin = () => {
+    const needs = { op: "acquireLock", fields: options, passesBatch: true };
+    backlog.run(needs, async () => claims.begin(claim)).catch(onNotBegun);
+  };
+
+  /** Like a claim that has begun, this one outlasts an outage. @param {RtmError} error */
+  const onNotBegun = (error) => {
+    if (isDone(claim)) return;
+    const isDismissed = forbidsRetry(error.detail);
+    if (!isDismissed && !session.isEnded()) return begin();
+    claims.withdraw(claim);
+    onEnd(isDismissed ? error : undefined);
+  };
+
   const claim = claims.create({ create: true, ...options }, STANDING, {
     onAsk: later(listener.onAsk),
     onGrant: later(onGrant),
     onLoss: later(listener.onLoss),
     onRefusal,
-    onEnd(error) {
-      connection.refusalListeners.delete(onLoginRefused);
-      later(listener.onEnd)(error);
-    },
+    onEnd,
   });
   connection.refusalListeners.add(onLoginRefused);
-  session.backlog.flush(options);
-  session.revive(() => claims.begin(claim));
+  session.revive(begin);
 
   return {
     claim,

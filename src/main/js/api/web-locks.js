@@ -84,7 +84,6 @@ export function createWebLocks(
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
   function stealAndRun(lock, work, hasBegun) {
-    backlog.flush(lock);
     const isInUseHere = claims.machine.hasClaim(lock, isActive);
     if (isInUseHere) return stealByRemoval(lock, work);
     return runTask({ ...lock, takeOver: {} }, work, { policy: STEAL }).catch((error) => {
@@ -157,7 +156,10 @@ export function createWebLocks(
       return runUntilLost(grant, callback, lock.mode);
     };
     try {
-      if (options.steal) return await stealAndRun(lock, work, () => hasBegun);
+      if (options.steal) {
+        const needs = { op: "acquireLock", fields: lock, passesBatch: true };
+        return await backlog.run(needs, () => stealAndRun(lock, work, () => hasBegun));
+      }
       return await runTask(lock, work, { policy: WEB_LOCK, onClaim, onRefusal });
     } catch (error) {
       // `navigator.locks` reports a lost lock as an `AbortError`.

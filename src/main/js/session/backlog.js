@@ -8,6 +8,8 @@
  * | a call | what happens | it is then |
  * | --- | --- | --- |
  * | new | the client has logged out | begun, so that it fails |
+ * | new | it passes batches, and no call that it must follow is waiting | begun |
+ * | new | it is an acquire that would be sent only after the current step, so that a later call could overtake it | waiting |
  * | new | its lane is empty and has room, and no call that it must follow is waiting | begun |
  * | new | otherwise | waiting |
  * | waiting | it is the first of its lane, which has room | begun, after the calls that it must follow |
@@ -16,7 +18,7 @@
  * | waiting | its signal aborts, or it is dismissed | rejected |
  * | waiting | the client stops connecting | rejected, unless it frees a lock and the session goes on |
  *
- * waiting-calls.js decides which calls must follow each other. Whatever begins a call without passing through here must call `flush` first.
+ * waiting-calls.js decides which calls must follow each other.
  * @format
  */
 import { activation, now, startTimer } from "../base/clock.js";
@@ -99,6 +101,7 @@ export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, i
 
   /** @param {Call} call */
   function laneOf(call) {
+    if (call.passesBatch) return laneOfLock(call.lockKeys[0]);
     const mayConcernWait = isAcquire(call) || freesLock(call) || call.op === "askForLock";
     const continuesUse = mayConcernWait ? isInUse(call.fields) : owns(call.fields);
     if (continuesUse) return calls.firstBefore(call) || isCrowded(call) ? laneOfLock(call.lockKeys[0]) : prompt;
@@ -109,7 +112,7 @@ export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, i
 
   /** @param {Call} call */
   function timeLimitMsOf(call) {
-    if (freesLock(call) || activation()) return Infinity;
+    if (freesLock(call) || call.passesBatch || activation()) return Infinity;
     return mayQueue(call) ? (call.fields.timeoutMs ?? Infinity) : timeoutMs;
   }
 
@@ -230,9 +233,11 @@ export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, i
     run(needs, start) {
       if (isEnded()) return start();
       const call = calls.create(needs);
+      if (call.passesBatch && !calls.firstBefore(call)) return start();
       const lane = laneOf(call);
       const isFirst = !lane.calls.size;
-      if (isFirst && !calls.firstBefore(call) && hasRoom(lane, call)) {
+      const couldBeOvertaken = isAcquire(call) && isInStep();
+      if (isFirst && !couldBeOvertaken && !calls.firstBefore(call) && hasRoom(lane, call)) {
         const outcome = start();
         count(lane, call, outcome);
         return outcome;
@@ -258,6 +263,8 @@ export function createBacklog({ timeoutMs, isCongested, hasManyRequests, owns, i
     onFrame() {
       if (waiters.size) work(CALLS_PER_FRAME);
     },
+
+    isEmpty: () => !waiters.size,
 
     /** Whether such a call would have to follow a waiting one. @param {Needs} needs */
     holdsBack: (needs) => !!waiters.size && !!calls.firstBefore(calls.create(needs)),

@@ -532,7 +532,9 @@ export function createSession(options, emit) {
   const leave = async () => {
     lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
-    if (lastSaves.length) await Promise.all(lastSaves);
+    // An abort listener runs inside a step, where a waiting acquire would not be sent before the calls that follow it.
+    const awaitsEndOfStep = claims.isInStep() && !backlog.isEmpty();
+    if (lastSaves.length || awaitsEndOfStep) await Promise.all(lastSaves);
     backlog.flushBeforeLeaving();
     backlog.fail((op) => refusal(op, UNAVAILABLE, "logged out"));
     end("LOGOUT");

@@ -23,6 +23,7 @@ import { isRemoval, isStorageCall } from "../transport/lock-order.js";
  * @property {Fields} fields
  * @property {AbortSignal} [signal]
  * @property {boolean} [isBySdk] it is a release that the app has not called for
+ * @property {boolean} [passesBatch] it waits only for the calls that it must follow, and without a time limit
  *
  * @typedef {Needs & { serial: number, channelKey: string, lockKeys: string[] }} Call
  * @typedef {import("../base/queue.js").Kind<Call>} Kind
@@ -71,9 +72,9 @@ export function createWaitingCalls() {
     firstBefore,
 
     /** A call that comes after all others. It waits only once it is added. @param {Needs} needs @returns {Call} */
-    create({ op, fields, signal, isBySdk }) {
+    create({ op, fields, signal, isBySdk, passesBatch }) {
       const lockKeys = namesLocks(fields) ? keysOf(fields) : [];
-      return { op, fields, signal, isBySdk, serial: ++lastSerial, channelKey: channelKeyOf(fields), lockKeys };
+      return { op, fields, signal, isBySdk, passesBatch, serial: ++lastSerial, channelKey: channelKeyOf(fields), lockKeys };
     },
 
     /** @param {Call} call */
