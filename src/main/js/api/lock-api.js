@@ -250,23 +250,11 @@ export function createLockApi(session) {
   const removeChannel = (fields) =>
     backlog.run({ op: "removeChannel", fields }, () => claims.removeChannel(fields));
 
-  /** @param {Ref} given */
-  const cancelAcquire = async (given) => {
-    const fields = readRequest("cancelAcquire", given);
-    return backlog.run({ op: "cancelAcquire", fields }, () => cancel(fields));
-  };
-
   /** @param {Ref} lock */
   const cancel = async (lock) => {
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", lock).promise;
     return wasQueued ? { ...reply, cancelled: true } : reply;
-  };
-
-  /** @param {Ref & { message: string }} given */
-  const askForLock = async (given) => {
-    const fields = readRequest("askForLock", given);
-    return backlog.run({ op: "askForLock", fields }, () => ask(fields));
   };
 
   /**
@@ -280,27 +268,31 @@ export function createLockApi(session) {
   };
 
   /**
-   * Creates calls that simply send the request of the same name.
-   * @param {string[]} ops
-   * @returns {Record<string, (fields: Fields) => Promise<Reply>>}
+   * Creates a call that checks its options at once, and begins in its turn.
+   * @template {Fields} F
+   * @param {string} op
+   * @param {(op: string, given: F) => F} read
+   * @param {(fields: F) => Promise<Reply>} begin by default, it sends the request of the same name
    */
-  function requestsFor(ops, read = readRequest) {
-    /** @param {string} op @returns {(given: Fields) => Promise<Reply>} */
-    const callOf = (op) => async (given) => {
+  function callOf(op, read, begin = (fields) => session.start(op, fields).promise) {
+    return async (/** @type {F} */ given) => {
       const fields = read(op, given);
-      return backlog.run({ op, fields }, () => session.start(op, fields).promise);
+      return backlog.run({ op, fields }, () => begin(fields));
     };
-    return Object.fromEntries(ops.map((op) => [op, callOf(op)]));
   }
+
+  /** @param {string[]} ops */
+  const requestsFor = (ops, read = readRequest) =>
+    Object.fromEntries(ops.map((op) => [op, callOf(op, read)]));
 
   const lock = {
     ...requestsFor(["setLock", "revokeLock", "getLock", "removeLock"]),
     ...requestsFor(["admitWaiter", "moveWaiter", "dropWaiter"]),
     acquireLock,
-    cancelAcquire,
+    cancelAcquire: callOf("cancelAcquire", readRequest, cancel),
     releaseLock,
     commitLock,
-    askForLock,
+    askForLock: callOf("askForLock", readRequest, ask),
   };
   const storage = {
     ...requestsFor(

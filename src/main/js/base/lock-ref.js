@@ -46,10 +46,3 @@ export const channelKeyIn = (key) => key.slice(0, key.lastIndexOf("\n"));
 
 /** The key of each lock that a reference names. @param {Partial<Ref>} ref */
 export const keysOf = (ref) => namesIn(ref).map((lockName) => `${channelKeyOf(ref)}\n${lockName}`);
-
-/**
- * Whether two references have a lock in common; without locks, whether they name the same channel.
- * @param {Partial<Ref>} a
- * @param {Partial<Ref>} b
- */
-export const overlap = (a, b) => namesIn(a).some((name) => namesIn(b).includes(name)) && channelKeyOf(a) === channelKeyOf(b);

@@ -88,6 +88,13 @@ export class Queue {
     return undefined;
   }
 
+  /** The last item that passes the test, but none after `end` if that is in the queue. @param {Kind<T>} test @param {T} end */
+  findLast(test, end) {
+    let link = this.#links.get(end) ?? this.#last;
+    while (link && !test(link.item)) link = link.previous;
+    return link?.item;
+  }
+
   /**
    * The items of a kind, up to the first one that fails the test.
    * @param {Kind<T>} kind

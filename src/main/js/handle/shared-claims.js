@@ -39,7 +39,7 @@ function createSharedClaim(port, first, onOver) {
   const wakeMembers = () => queueMicrotask(() => set({}));
 
   /** The member that joined last wins, except that any member can set `retry`. @returns {ClaimOptions} */
-const options = () => {
+  const options = () => {
     const all = [...members].map((member) => member.options());
     const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
     // These two options are mutually exclusive, so both must come from the same member.
@@ -89,7 +89,7 @@ const options = () => {
     /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
     /** Says that other code of the client blocks the lock: at once for a handle or `keepLock`, and otherwise after `OWN_CALL_MS`. */
-obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
+    obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
 
   const explainWait = () => state.isQueued && set({ obstacle: port.waitsForItself(options()) });

@@ -64,8 +64,7 @@ import { coalescingKeyOf } from "./claim-options.js";
 /** @typedef {Queued | Asking | Holding | Paused | Done} ClaimState */
 
 /**
- * `state` has the data of the current phase, and the other fields outlast a phase. Handles of other
- * releases read `policy` and `takeOver` (api/handle-port.js).
+ * `state` has the data of the current phase, and the other fields outlast a phase.
  * @typedef {object} Claim
  * @property {ClaimPolicy} policy
  * @property {ClaimRequest} request

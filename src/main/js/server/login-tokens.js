@@ -12,8 +12,7 @@ const SECRET_BYTES_MIN = 32;
 /** The pattern that matches only this channel. @param {unknown} channel */
 function patternOf(channel) {
   const name = requireName("channel", channel);
-  // No legal name contains a control character. Escaping would not be enough: a node of release 1.0.0 reads U+0000
-  // in a pattern as `*`, even after a backslash.
+  // No legal name contains a control character.
   if (/\p{Cc}/u.test(name)) throw new TypeError("'channel' must not contain a control character");
   return name.replace(/[\\*/]/g, "\\$&");
 }

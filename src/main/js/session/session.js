@@ -11,6 +11,7 @@
 import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
 import { channelKeyOf, channelRefOf, keyOf, lockOfKey, locksIn } from "../base/lock-ref.js";
+import { notePageUser } from "../base/page-user.js";
 import { deferred, ignore } from "../base/promises.js";
 import { deepCopy } from "../base/values.js";
 import { createSubscriptions } from "../channels/subscriptions.js";
@@ -31,7 +32,6 @@ import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
 import { createStoredSession } from "./stored-session.js";
 /** @import { GrantRef, Json, Ref, Settings, Timer, WireLoginReply } from "../base/internal.js" */
-import { notePageUser } from "../base/page-user.js";
 /** @import { ChannelRef, LinkState, LockRef, Reply } from "../rtm-locks.js" */
 /** @import { Request, Start } from "../transport/requests.js" */
 

@@ -66,13 +66,10 @@ const FREEING = ["releaseLock", ...UNREPEATABLE];
 /** The causes with which an acquire is refused, instead of being queued, because of what the session owns. */
 const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 
-/** @typedef {{ request: Request, previous?: StorageUse, next?: StorageUse }} StorageUse in the list of a channel's pending requests */
-
 /**
  * @typedef {object} Place
  * @property {string[]} keys the locks that the request changes, or that guard it
  * @property {Set<Request>} followers the requests that wait for it because of the channel's storage or removal
- * @property {StorageUse} [use]
  * @property {boolean} isRefused
  * @property {boolean} isHeldBack it is due, and waits for an earlier request
  * @property {boolean} keepsTurn it has been sent before, so it does not overtake again, even if it is urgent
@@ -107,8 +104,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
   const places = new Map();
   /** The pending requests of each lock, oldest first. @type {Map<string, Queue<Request>>} */
   const queues = new Map();
-  /** The latest pending request that uses the storage of each channel. @type {Map<string, StorageUse>} */
-  const latestUses = new Map();
+  /** The pending requests that use the storage of each channel, oldest first. @type {Map<string, Queue<Request>>} */
+  const storageUses = new Map();
   /** The pending requests of each channel, oldest first. @type {Map<string, Queue<Request>>} */
   const channels = new Map();
 
@@ -194,26 +191,7 @@ export function createLockOrder(transmit, sendPing, hurry) {
     if (!usesStorage(request) && !isFreeing(request)) return undefined;
     const blocks = (/** @type {Request} */ other) =>
       other.serial < request.serial && isPostponed(other) && (usesStorage(request) || isStorageCall(other));
-    let use = places.get(request)?.use ?? latestUses.get(channelKeyOf(request.fields));
-    while (use && !blocks(use.request)) use = use.previous;
-    return use?.request;
-  };
-
-  /** @param {Request} request @returns {StorageUse} */
-  const addUse = (request) => {
-    const channelKey = channelKeyOf(request.fields);
-    const use = { request, previous: latestUses.get(channelKey) };
-    if (use.previous) use.previous.next = use;
-    latestUses.set(channelKey, use);
-    return use;
-  };
-
-  /** @param {StorageUse} use */
-  const removeUse = ({ request, previous, next }) => {
-    if (previous) previous.next = next;
-    if (next) next.previous = previous;
-    else if (previous) latestUses.set(channelKeyOf(request.fields), previous);
-    else latestUses.delete(channelKeyOf(request.fields));
+    return storageUses.get(channelKeyOf(request.fields))?.findLast(blocks, request);
   };
 
   /** @param {Request} request */
@@ -231,10 +209,9 @@ export function createLockOrder(transmit, sendPing, hurry) {
   /** @param {Request} request */
   const remove = (request) => {
     resumeAfter(request);
-    const { keys = [], use } = places.get(request) ?? {};
-    for (const key of keys) dequeue(queues, key, request);
-    if (use) removeUse(use);
-    if (places.delete(request)) dequeue(channels, channelKeyOf(request.fields), request);
+    for (const key of places.get(request)?.keys ?? []) dequeue(queues, key, request);
+    if (!places.delete(request)) return;
+    for (const byChannel of [channels, storageUses]) dequeue(byChannel, channelKeyOf(request.fields), request);
   };
 
   return {
@@ -252,11 +229,11 @@ export function createLockOrder(transmit, sendPing, hurry) {
       const awaitedKeys = request.op === "getLock" && !request.isPatient ? keysToBeFreed(request) : [];
       if (request.mayBeOvertaken || !(request.op in UNDONE_BY || isStorageCall(request) || awaitedKeys.length)) return;
       const keys = isRemoval(request) || request.op === "getLock" ? awaitedKeys : lockKeysOf(request);
-      const use = usesStorage(request) ? addUse(request) : undefined;
       const flags = { isRefused: false, isHeldBack: false, keepsTurn: false };
-      places.set(request, { keys, use, ...flags, overtaken: new Set(), followers: new Set() });
+      places.set(request, { keys, ...flags, overtaken: new Set(), followers: new Set() });
       for (const key of keys) enqueue(queues, key, request);
       enqueue(channels, channelKeyOf(request.fields), request);
+      if (usesStorage(request)) enqueue(storageUses, channelKeyOf(request.fields), request);
     },
 
     /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. @param {Request} request */

@@ -22,7 +22,7 @@
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
 import { LACKS_RIGHT, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
-import { keyOf, keysOf, lockRefOf, overlap } from "../base/lock-ref.js";
+import { keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { bySerial, dequeue, enqueue } from "../base/queue.js";
 import { warnOnce } from "../base/warnings.js";
@@ -94,7 +94,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [mayLackRight] its caller expects a refusal for a missing right, which causes neither a renewal nor a warning
  * @property {boolean} [endedWithoutEffect]
  * @property {{ key: string, token: number }[]} [crossed] for an acquire: the releases that may have ended its grant,
- *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
+ *   each with the lock and the highest fencing token that it affects
  * @property {Map<string, number>} [releasedAfter] for an acquire, by lock: how many `postponements` it had when a later release ended,
  *   not counting one whose retry was still to come
  * @property {Timer} [deadline]
@@ -143,8 +143,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     return lists.length === 1 ? lists[0] : [...new Set(lists.flat())].sort(bySerial);
   };
   /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
-  const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
-    ofKind(ref, ofOp(op)).filter(({ fields }) => overlap(fields, ref));
+  const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) => ofKind(ref, ofOp(op));
   const sentAcquiresOf = (/** @type {Fields} */ ref) => ofKind(ref, isSentAcquire);
 
   /** @param {string} key */
