@@ -4,19 +4,22 @@ package io.rtmlocks.cluster;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.tls.Credentials;
+import io.rtmlocks.support.tls.CurrentKeyManager;
+import io.rtmlocks.support.tls.CurrentTrustManager;
 import io.rtmlocks.support.tls.DerivedCredentials;
 import io.rtmlocks.support.tls.UnusablePemException;
 import io.rtmlocks.support.tls.WatchedCertificates;
 import io.rtmlocks.support.tls.WatchedCertificates.Mutual;
-import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;
 import io.vertx.core.http.ClientAuth;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.TrustOptions;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -73,27 +76,30 @@ final class BusTls {
     }
 
     /**
-     * Makes new connections of the running bus use the latest content of the files. Vert.x has no API for that: it keeps the
-     * server and the client of the bus private.
+     * Makes new connections of the running bus use the latest content of the files. Vert.x has no API for that: it passes the options on as
+     * JSON, which can hold only fixed key stores, and keeps the server and the client of the bus private.
      *
      * @return the files, for the caller to watch
      */
-    List<WatchedFile<?>> followFiles(EventBus bus) {
+    Future<List<WatchedFile<?>>> followFiles(EventBus bus) {
         WatchedFile<Mutual> current = files;
         if (current == null) {
-            return List.of();
+            return Future.succeededFuture(List.of());
         }
-        NetServer server = fieldOf(bus, "server", NetServer.class);
-        NetClient client = fieldOf(bus, "client", NetClient.class);
-        current.onChange(() -> {
-            require(current.get().own(), current.get().authorities());
-            NetClientOptions ofClient = new NetClientOptions(options.toJson()).setHostnameVerificationAlgorithm("");
-            Future.all(
-                            server.updateSSLOptions(new NetServerOptions(options.toJson()).getSslOptions()),
-                            client.updateSSLOptions(ofClient.getSslOptions()))
-                    .onFailure(FailureScope.TASK::report);
-        });
-        return List.of(current);
+        KeyCertOptions keys =
+                KeyCertOptions.wrap(new CurrentKeyManager(() -> current.get().own()));
+        TrustOptions trust =
+                TrustOptions.wrap(new CurrentTrustManager(() -> current.get().authorities()));
+        NetServerOptions server =
+                new NetServerOptions(options.toJson()).setKeyCertOptions(keys).setTrustOptions(trust);
+        NetClientOptions client = new NetClientOptions(options.toJson())
+                .setHostnameVerificationAlgorithm("")
+                .setKeyCertOptions(keys)
+                .setTrustOptions(trust);
+        return Future.all(
+                        fieldOf(bus, "server", NetServer.class).updateSSLOptions(server.getSslOptions(), true),
+                        fieldOf(bus, "client", NetClient.class).updateSSLOptions(client.getSslOptions(), true))
+                .map(List.of(current));
     }
 
     private static <T> T fieldOf(EventBus bus, String name, Class<T> type) {

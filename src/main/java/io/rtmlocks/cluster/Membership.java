@@ -131,12 +131,9 @@ public final class Membership implements MemberSource {
                 .with(options)
                 .withClusterManager(directory)
                 .buildClustered()
-                .map(vertx -> new JoinedNode(
-                        vertx,
-                        membership,
-                        directory.busContext(),
-                        directory.pulseContext(),
-                        tls.followFiles(vertx.eventBus())))
+                .compose(vertx -> tls.followFiles(vertx.eventBus())
+                        .map(files -> new JoinedNode(
+                                vertx, membership, directory.busContext(), directory.pulseContext(), files)))
                 .onFailure(failure -> runOnNewThread(hazelcast::shutdown));
     }
 

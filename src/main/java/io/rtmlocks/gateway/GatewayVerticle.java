@@ -422,11 +422,6 @@ public final class GatewayVerticle extends VerticleBase {
         tls = newTls;
     }
 
-    /** Gives new connections another certificate, which is read on this gateway's context. To be called after {@link #listen}. */
-    public Future<Boolean> updateTls(Supplier<KeyCertOptions> newTls) {
-        return onContext(() -> isDraining ? Future.succeededFuture(false) : server.updateTls(newTls.get()));
-    }
-
     /** The accounts of the whole node. */
     public Accounts accounts() {
         return shared.limits.accounts();

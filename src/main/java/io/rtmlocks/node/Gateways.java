@@ -16,22 +16,17 @@ import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.node.admin.Admin;
 import io.rtmlocks.node.admin.AdminException;
-import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.time.NodeClocks;
-import io.rtmlocks.support.tls.Credentials;
-import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.net.KeyCertOptions;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The gateways of a node, each on an event loop of its own. They share the port and the limits, and appear as one to clients and operators.
@@ -48,7 +43,6 @@ final class Gateways {
     private final Config config;
     private final Authenticator authenticator;
     private final GatewayVerticle first;
-    private final @Nullable WatchedFile<Credentials> certificate;
     private final List<GatewayVerticle> all = new ArrayList<>();
     private volatile String url = "";
 
@@ -64,10 +58,7 @@ final class Gateways {
         for (int number = 1; number < process.gateways(config); number++) {
             all.add(first.another(number));
         }
-        this.certificate = keys.tls().orElse(null);
-        if (certificate != null) {
-            all.forEach(each -> each.setTls(certificate.get().keyStoreOptions()));
-        }
+        keys.tls().ifPresent(tls -> all.forEach(each -> each.setTls(tls)));
     }
 
     /** Deploys the gateways as instances of one deployment, so that Vert.x gives each a different event loop. */
@@ -108,16 +99,8 @@ final class Gateways {
                         .skip(1)
                         .map(each -> each.listen(port, service))
                         .toList()))
-                .compose(listening -> certificate == null ? Future.succeededFuture() : follow(certificate))
                 .onSuccess(listening -> url = config.clientsUrl(first.port()))
                 .mapEmpty();
-    }
-
-    /** Updates only the first gateway, because all of them share its socket. The files may have changed before that was open. */
-    private Future<Boolean> follow(WatchedFile<Credentials> files) {
-        Supplier<KeyCertOptions> current = () -> files.get().keyStoreOptions();
-        files.onChange(() -> first.updateTls(current).onFailure(FailureScope.TASK::report));
-        return first.updateTls(current);
     }
 
     /** The buffer budget, which all gateways of the node share. */

@@ -10,8 +10,10 @@ import io.rtmlocks.config.Secret;
 import io.rtmlocks.support.reload.FileWatcher;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.tls.Credentials;
+import io.rtmlocks.support.tls.CurrentKeyManager;
 import io.rtmlocks.support.tls.WatchedCertificates;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.KeyCertOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +60,7 @@ final class NodeKeys {
     }
 
     /** The certificate for clients; empty if they connect without TLS. */
-    Optional<WatchedFile<Credentials>> tls() {
+    Optional<KeyCertOptions> tls() {
         Config.TlsFiles tls = config.http().tls();
         if (!tls.isSet()) {
             return Optional.empty();
@@ -66,7 +68,7 @@ final class NodeKeys {
         WatchedFile<Credentials> certificate =
                 WatchedCertificates.ofServer(Path.of(tls.certificate()), Path.of(tls.key()));
         files.watch(certificate);
-        return Optional.of(certificate);
+        return Optional.of(KeyCertOptions.wrap(new CurrentKeyManager(certificate)));
     }
 
     /** The secrets for resume tokens. The first signs new tokens, and a token signed with any of them is accepted. */

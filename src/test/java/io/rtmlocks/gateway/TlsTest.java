@@ -66,8 +66,7 @@ class TlsTest {
         certificate = directory.resolve("tls.pem");
         key = directory.resolve("tls.key");
         installCertificate(new TestCertificate(directory, "first"));
-        node = RunningNode.with(
-                "http.threads", "2", "http.tlsCertificate", certificate.toString(), "http.tlsKey", key.toString());
+        node = RunningNode.with("http.tlsCertificate", certificate.toString(), "http.tlsKey", key.toString());
     }
 
     @AfterEach
@@ -102,10 +101,21 @@ class TlsTest {
         installCertificate(new TestCertificate(directory, "second"));
 
         await().atMost(TIMEOUT).until(() -> serverCertificateName().equals("CN=second"));
-        assertThat(List.of(serverCertificateName(), serverCertificateName()))
-                .as("the certificates of both gateways")
-                .containsOnly("CN=second");
         assertThat(alice.call("ping").getInteger("errorCode")).isZero();
+    }
+
+    /** As after {@code cat cert.pem fullchain.pem}. A key store of the JDK refuses such a chain. */
+    @Test
+    void chainThatRepeatsACertificate_isServedAfterARenewalAndAStart() throws Exception {
+        TestCertificate second = new TestCertificate(directory, "second");
+        Files.writeString(certificate, Files.readString(second.certificate()).repeat(2));
+        Files.copy(second.privateKey(), key, StandardCopyOption.REPLACE_EXISTING);
+        await().atMost(TIMEOUT).until(() -> serverCertificateName().equals("CN=second"));
+
+        node.close();
+        node = RunningNode.with("http.tlsCertificate", certificate.toString(), "http.tlsKey", key.toString());
+
+        assertThat(serverCertificateName()).isEqualTo("CN=second");
     }
 
     @Test

@@ -113,11 +113,6 @@ public final class ClientServer {
                 .mapEmpty();
     }
 
-    public Future<Boolean> updateTls(KeyCertOptions tls) {
-        return Objects.requireNonNull(server)
-                .updateSSLOptions(serverOptions(tls).getSslOptions());
-    }
-
     private HttpServerOptions serverOptions(@Nullable KeyCertOptions tls) {
         HttpServerOptions options = new HttpServerOptions()
                 .setWebSocketSubProtocols(List.of(SUB_PROTOCOL))

@@ -62,7 +62,6 @@ public final class WatchedFile<T> implements Supplier<T> {
     private final Function<T, List<X509Certificate>> certificates;
     private volatile T value;
     private volatile boolean isStale;
-    private volatile Runnable onChange = () -> {};
     private @Nullable List<ByteBuffer> contentInUse;
     private @Nullable List<ByteBuffer> unusableContent;
     private boolean isProblemLogged;
@@ -97,11 +96,6 @@ public final class WatchedFile<T> implements Supplier<T> {
         details = newDetails;
     }
 
-    /** Sets what runs, on the thread of {@link #reload}, after each change of the value. */
-    public void onChange(Runnable action) {
-        onChange = action;
-    }
-
     /** The value in use. Never blocks. */
     @Override
     public T get() {
@@ -133,7 +127,6 @@ public final class WatchedFile<T> implements Supplier<T> {
         isStale = false;
         boolean isNew = !value.equals(previous);
         if (isNew) {
-            onChange.run();
             lineOf(kind.changed).log();
         }
         return isNew;
