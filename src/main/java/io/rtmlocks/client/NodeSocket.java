@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.java_websocket.client.WebSocketClient;
 import org.java_websocket.drafts.Draft_6455;
@@ -35,9 +36,7 @@ final class NodeSocket extends WebSocketClient implements Transport.Socket {
     private volatile boolean isCloseSent;
 
     /** @param socket {@code tcp}, or TLS over it */
-    @SuppressWarnings(
-            "deprecation") // The successor of setSocket is a SocketFactory, whose other four methods the library never
-    // calls.
+    @SuppressWarnings("deprecation") // setSocket, whose successor needs a whole SocketFactory
     NodeSocket(URI url, Socket socket, Socket tcp, Transport.Listener listener) {
         super(url, draft(), Map.of("User-Agent", SocketTransport.USER_AGENT));
         this.tcp = tcp;
@@ -45,8 +44,7 @@ final class NodeSocket extends WebSocketClient implements Transport.Socket {
         setSocket(socket);
         setTcpNoDelay(true);
         setDaemon(true);
-        // Connection notices a silent node by its missing heartbeats, so the library needs no pings and no thread for
-        // them.
+        // No pings: Connection notices a silent node by its missing heartbeats.
         setConnectionLostTimeout(0);
     }
 
@@ -80,8 +78,9 @@ final class NodeSocket extends WebSocketClient implements Transport.Socket {
 
     /** Takes the node's close code here, because {@link #onClose} gets 1006 instead if the reply to the close frame cannot be written. */
     @Override
-    public void onClosing(int code, String reason, boolean isRemote) {
-        ended.complete(isRemote ? new End(code, reason) : failure(reason));
+    public void onClosing(int code, @Nullable String reason, boolean isRemote) {
+        String why = Objects.requireNonNullElse(reason, "the response is not valid HTTP");
+        ended.complete(isRemote ? new End(code, why) : failure(why));
     }
 
     @Override

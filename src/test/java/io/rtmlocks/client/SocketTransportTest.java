@@ -256,6 +256,13 @@ class SocketTransportTest {
     }
 
     @Test
+    void serverOfAnotherProtocol_isReported() throws Exception {
+        NetServer server = vertx.createNetServer().connectHandler(peer -> peer.write("SSH-2.0-server\r\n\r\n"));
+        open(Futures.await(server.listen(0, "127.0.0.1")).actualPort());
+        assertThat(next()).startsWith("1006 cannot connect").endsWith("the response is not valid HTTP");
+    }
+
+    @Test
     void certificate_mustBeTrusted_andThatOfTheHost() throws Exception {
         TestCertificate certificate = new TestCertificate(directory, "localhost");
         int port = listen(
