@@ -102,7 +102,7 @@ class FormDraftsTest extends FormTests {
         alice.navigate(site.url("/list"));
         site.record.set("body", "By Bob");
 
-        alice.evaluate("history.back()");
+        alice.goBack(new Page.GoBackOptions().setWaitUntil(WaitUntilState.COMMIT));
 
         expectState(alice, "editing");
         assertThat(alice.locator(BODY)).hasValue("By Bob");

@@ -75,7 +75,7 @@ class SleepingPageTest {
             alice.awaitCondition("location.pathname.endsWith('.d.ts')");
             expectBothPassOn(bob);
 
-            alice.evaluate("history.back()");
+            alice.evaluate("setTimeout(() => history.back())");
             alice.awaitCondition("location.pathname.endsWith('.json')");
             assertThat(alice.evaluate("typeof rtm").getAsString())
                     .as("it comes from the cache")

@@ -49,8 +49,8 @@ public final class StaticFiles {
     private static final String NOT_FOUND_PAGE = DEMO_ROOT + MANUAL + "/not-found.html";
 
     /**
-     * Lets browsers use a cached SDK while they revalidate it, so that a reload does not wait. A page may therefore get files of two
-     * releases: see {@code src/build/bundle-sdk.js}.
+     * Lets browsers use a cached SDK while they revalidate it, so that a reload does not wait. After an upgrade, a page that needs a file
+     * which it has not cached can therefore get files of two releases until the cached ones are revalidated.
      */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
 
