@@ -5,6 +5,11 @@
 #   step         a passage of the upgrade step, from the changelog's first section "Upgrading from"
 #   differences  the reported lines, after "not intended:". A * stands for any text.
 
+- check: java
+  step: "**Java 25** is required by the jar and the Java client"
+  differences:
+    - "*CLASS FILE FORMAT VERSION: 69.0 <- 61.0"
+
 - check: names
   step: The metric `rtm_idempotency_key_seconds` is gone
   differences:

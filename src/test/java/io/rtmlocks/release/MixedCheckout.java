@@ -27,7 +27,7 @@ final class MixedCheckout {
             rm -rf "$0"
             mkdir -p "$0/reports" "$0/target/test-classes" target/npm
             git archive "$1" -- . ':!src/main' | tar x -C "$0"
-            tar c package.json src/main src/test/java/io/rtmlocks/harness | tar x -C "$0"
+            tar c package.json src/main src/test/java/io/rtmlocks/{harness,node/TestNodes.java} | tar x -C "$0"
             git archive "$1" -- 'src/main/*.md' | tar x -C "$0"
             cp -r "$0"/src/test/resources/* "$0/target/test-classes"
             ln -s "$PWD"/target/{classes,node,npm} "$0/target"
