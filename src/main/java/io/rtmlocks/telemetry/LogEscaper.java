@@ -4,7 +4,6 @@ package io.rtmlocks.telemetry;
 import io.rtmlocks.wire.UnicodeText;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Escapes line breaks, control characters, invisible characters and those that change the direction of writing, so that text from outside
@@ -28,24 +27,26 @@ public final class LogEscaper {
 
     /** The text with escapes and without quotes. This is idempotent. */
     public static String escaped(String text) {
-        return text.codePoints().mapToObj(LogEscaper::escaped).collect(Collectors.joining());
+        StringBuilder out = new StringBuilder(text.length());
+        text.codePoints().forEach(each -> append(out, each));
+        return out.toString();
     }
 
-    private static String escaped(int codePoint) {
-        String character = Character.toString(codePoint);
-        return switch (codePoint) {
-            case '\n' -> "\\n";
-            case '\r' -> "\\r";
-            case '\t' -> "\\t";
-            default -> isHarmless(codePoint) ? character : unicodeEscapes(character);
-        };
-    }
-
-    private static String unicodeEscapes(String character) {
-        return character
-                .chars()
-                .mapToObj(unit -> "\\u" + HexFormat.of().toHexDigits((char) unit))
-                .collect(Collectors.joining());
+    private static void append(StringBuilder out, int codePoint) {
+        switch (codePoint) {
+            case '\n' -> out.append("\\n");
+            case '\r' -> out.append("\\r");
+            case '\t' -> out.append("\\t");
+            default -> {
+                if (isHarmless(codePoint)) {
+                    out.appendCodePoint(codePoint);
+                } else {
+                    for (char unit : Character.toChars(codePoint)) {
+                        out.append("\\u").append(HexFormat.of().toHexDigits(unit));
+                    }
+                }
+            }
+        }
     }
 
     private static boolean isHarmless(int codePoint) {
