@@ -168,9 +168,12 @@ public final class ReplicaStorage {
         return group;
     }
 
-    /** Stores the group, so that a restarted node knows where the replicas are. */
+    /**
+     * Stores the group, so that a restarted node knows where the replicas are. Does nothing while the log is closed or far behind; the next
+     * plan brings the group again.
+     */
     void saveGroup(ReplicaGroup latest) {
-        if (!latest.equals(group)) {
+        if (!latest.equals(group) && takesCommands()) {
             group = latest;
             writeIdentity();
         }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.storage.DurableLog;
 import io.rtmlocks.shard.storage.LogOwner;
 import io.rtmlocks.shard.storage.LogUnavailableException;
@@ -29,6 +30,7 @@ class DurableReplicaTest {
     private static final int QUEUED_BYTES_MAX = 16 * 1024;
     private static final StorageSettings SETTINGS =
             new StorageSettings(8 * 1024, 4 * 1024, QUEUED_BYTES_MAX, 8 * 1024, 500);
+    private static final ReplicaGroup GROUP = new ReplicaGroup(7, List.of("a", "b", "c"), List.of());
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SimulatedThreads threads = new SimulatedThreads(1);
@@ -110,6 +112,30 @@ class DurableReplicaTest {
         threads.runAll();
 
         assertThat(replica.acknowledged()).containsExactly(8L);
+    }
+
+    @Test
+    void groupChangesWhileTheDiskIsFarBehind_isStoredWithTheNextPlan() throws Exception {
+        ReplicaStorage storage = new ReplicaStorage(durableLog, 2);
+        fillQueue();
+
+        storage.saveGroup(GROUP);
+        threads.runAll();
+        storage.saveGroup(GROUP);
+        threads.runAll();
+
+        DurableLog afterKill = open(disk.copy(), new SimulatedThreads(1));
+        assertThat(new ReplicaStorage(afterKill, 2).group()).isEqualTo(GROUP);
+    }
+
+    @Test
+    void groupChangesWhileTheNodeShutsDown_isNoError() throws Exception {
+        ReplicaStorage storage = new ReplicaStorage(durableLog, 2);
+        durableLog.close();
+
+        storage.saveGroup(GROUP);
+
+        assertThat(storage.group()).isEqualTo(ReplicaGroup.NONE);
     }
 
     @Test
