@@ -172,8 +172,10 @@ const readOfDiff = (/** @type {string} */ path) => readFileSync(join(DIFF, path)
 if (JSON.parse(readOfDiff("package.json")).version !== devDependencies.diff) {
   throw new Error(`package.json asks for diff ${devDependencies.diff}. pom.xml must supply the same.`);
 }
-cpSync(join(DIFF, "libesm"), join(moduleSources, "diff"), { recursive: true });
+// Yarn 4 keeps the package in a zip file, which neither esbuild nor `cpSync` can read.
+mkdirSync(join(moduleSources, "diff"));
+for (const file of ["array.js", "base.js"]) writeFileSync(join(moduleSources, "diff", file), readOfDiff(`libesm/diff/${file}`));
 const diffLicence = `--banner:js=/*! jsdiff\n${readOfDiff("LICENSE")}*/`;
-bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./diff/diff/array.js";');
+bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./diff/array.js";');
 write("dist/diff.min.d.mts", `${LICENCE}export function diffArrays(before: string[], after: string[], options: { maxEditLength: number }):
   { value: string[]; added?: boolean; removed?: boolean }[] | undefined;\n`);
