@@ -85,8 +85,11 @@ final class LockTurns {
     /** When the newest grant will end. Kept here because a login reply or an event may report that before the grant arrives. */
     private @Nullable LatestEnd latestEnd;
 
-    /** The latest {@code acquireLock}. Each release carries its id, so that a delayed release cannot end a later grant. */
+    /** The {@code acquireLock} with the highest id. Each release carries that id, so that a delayed release cannot end a later grant. */
     private Requests.@Nullable Request latestAcquire;
+
+    /** The fields of the latest grant's release; null if it has not been released. */
+    private @Nullable Map<String, Object> latestRelease;
 
     /** For each pending request of {@link #onEnding}: the sequence number of the last call before it. */
     private final Queue<Long> ownEndArrivals = new ArrayDeque<>(0);
@@ -256,13 +259,17 @@ final class LockTurns {
 
     // Replies and events
 
+    /** Call this again with the reply, because a request that is repeated can get a new id. */
     void onAcquiring(Requests.Request request) {
-        latestAcquire = request;
+        if (latestAcquire == null || request.id() > latestAcquire.id()) {
+            latestAcquire = request;
+        }
     }
 
     /** Records the grant for the current call. Returns whether it can go to the caller without a confirmation from the shard. */
     boolean onGranted(Validity validity, AcquireOptions options) {
         state = State.GRANTED;
+        latestRelease = null;
         Grant granted = new Grant(locks, this, validity, options);
         setGrant(granted);
         if (validity.fencingToken() <= lostToken) {
@@ -436,7 +443,14 @@ final class LockTurns {
     }
 
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
+        latestRelease = fields;
         return giveUp(released, () -> sendRelease(fields));
+    }
+
+    /** Repeats the release of a grant that a renewal with a higher id has overtaken. The service ignores the first one as outdated. */
+    CompletableFuture<Void> releaseAgain() {
+        Map<String, Object> fields = latestRelease;
+        return fields == null ? CompletableFuture.completedFuture(null) : sendRelease(fields);
     }
 
     /** Ends the grant. The next call gets its turn when the request that frees the lock has been answered. */

@@ -47,6 +47,7 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
     }
 
     private CompletableFuture<Boolean> onGranted(Requests.Request request, Frame reply) {
+        turns.onAcquiring(request);
         long token = reply.number("fencingToken");
         if (token != grant.token()) {
             // The lock was lost, and this request acquired it again. Release it, because the application has only the
@@ -57,6 +58,9 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
                 fields.put("keep", true);
             }
             return turns.sendRelease(fields).handle((nothing, failure) -> false);
+        }
+        if (!turns.has(grant) && request.isRenumbered()) {
+            return turns.releaseAgain().handle((nothing, failure) -> false);
         }
         Validity validity = grant.validity();
         validity.confirm(request.sentMillis());

@@ -92,6 +92,10 @@ final class Requests {
             return serial;
         }
 
+        boolean isRenumbered() {
+            return id != serial;
+        }
+
         String operation() {
             return operation;
         }

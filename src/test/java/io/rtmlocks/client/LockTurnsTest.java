@@ -303,6 +303,42 @@ class LockTurnsTest {
         assertThat(node.expect("cancelAcquire").getLong("acquireId")).isEqualTo(wait.getLong("id"));
     }
 
+    @Test
+    void renewalIsRepeatedAfterALaterOne_theReleaseNamesTheRepeat() {
+        Grant grant = node.acquire(client, 7, 30);
+        grant.renewAsync(AcquireOptions.EXISTING);
+        grant.renewAsync(AcquireOptions.EXISTING);
+        node.refuse(node.expect("acquireLock"), -14009);
+        node.grant(node.expect("acquireLock"), 7, 30);
+        node.loop.advance(750);
+        JsonObject repeat = node.expect("acquireLock");
+        node.grant(repeat, 7, 30);
+
+        grant.releaseAsync();
+
+        assertThat(node.expect("releaseLock").getLong("acquireId")).isEqualTo(repeat.getLong("id"));
+    }
+
+    @Test
+    void repeatedRenewalOvertakesTheRelease_theGrantIsReleasedAgain() {
+        Grant grant = node.acquire(client, 7, 30);
+        CompletableFuture<Boolean> renewed = grant.renewAsync(AcquireOptions.EXISTING);
+        node.refuse(node.expect("acquireLock"), -14009);
+        grant.releaseAsync();
+        JsonObject outdated = node.expect("releaseLock");
+        node.loop.advance(750);
+        JsonObject repeat = node.expect("acquireLock");
+
+        node.grant(repeat, 7, 30);
+        node.refuse(outdated, -14006);
+
+        JsonObject release = node.expect("releaseLock");
+        assertThat(release.getLong("acquireId")).isEqualTo(repeat.getLong("id"));
+        assertThat(release.getLong("fencingToken")).isEqualTo(7);
+        node.reply(release, Map.of());
+        assertThat(renewed).isCompletedWithValue(false);
+    }
+
     /** The service would refuse the release if it came after the renewal. */
     @Test
     void renewal_stopsWhenTheGrantIsReleased() {
