@@ -16,6 +16,8 @@ import { now, since, startTimer } from "../base/clock.js";
  * @property {Timer} [pause]
  * @property {Timer} [opening] for a claim for several locks; see list-overtaking.js
  * @property {number} closedMs the delay of the next `opening`
+ * @property {Timer} [deadlock] for a claim that was in a deadlock before: delays the report of the next
+ * @property {boolean} [wasDeadlocked]
  * @property {number} [deadlineAt] the end of its latest grant, if it must not ask again after that
  * @property {Timer} [deadline]
  */
@@ -68,6 +70,22 @@ export function createClaimTimers(machine, { input }) {
     },
 
     /**
+     * Reports a claim's first deadlock at once, and later ones after a pause. A list that yields to
+     * claims which cannot start is soon deadlocked again, and would use up the rate limit.
+     * @param {Claim} claim
+     * @param {() => boolean} isStillWaiting
+     */
+    reportDeadlock(claim, isStillWaiting) {
+      const times = timesOf(claim);
+      const report = () => isStillWaiting() && input(machine.onDeadlock)(claim);
+      const isRepeated = times.wasDeadlocked;
+      times.wasDeadlocked = true;
+      clearTimeout(times.deadlock);
+      if (isRepeated) times.deadlock = startTimer(report, PAUSE_MS);
+      else report();
+    },
+
+    /**
      * Ends a claim at `endsAt`, unless it gets its grant back first. That needs a local timer,
      * because the client may be offline by then and get no event.
      * @param {Claim} claim
@@ -94,8 +112,8 @@ export function createClaimTimers(machine, { input }) {
 
     /** @param {Claim} claim */
     clear(claim) {
-      const { pause, opening, deadline } = timesOf(claim);
-      for (const timer of [pause, opening, deadline]) clearTimeout(timer);
+      const { pause, opening, deadlock, deadline } = timesOf(claim);
+      for (const timer of [pause, opening, deadlock, deadline]) clearTimeout(timer);
     },
   };
 }

@@ -211,9 +211,10 @@ export function createClaims(parts) {
 
     /** @param {Ref & { requestId: number }} event */
     onDeadlock(event) {
-      const claims = machine.claimsOf(event, isAsking);
-      const deadlocked = claims.filter((claim) => acquires.idOf(claim) === event.requestId);
-      deadlocked.forEach(input(machine.onDeadlock));
+      /** @param {Claim} claim */
+      const isMeant = (claim) => isAsking(claim) && acquires.idOf(claim) === event.requestId;
+      const deadlocked = machine.claimsOf(event, isAsking).find(isMeant);
+      if (deadlocked) timers.reportDeadlock(deadlocked, () => isMeant(deadlocked));
     },
 
     /** @type {import("./grants.js").OnEnd} */

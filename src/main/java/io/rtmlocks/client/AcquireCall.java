@@ -56,6 +56,9 @@ final class AcquireCall {
     /** After a call's timeout, how long to wait for the service's final answer, in addition to two round trips. */
     private static final long REPLY_MILLIS = 1_000;
 
+    /** A list that yields to calls which cannot start is soon deadlocked again. Without this pause, it would use up the rate limit. */
+    private static final long YIELD_AGAIN_MILLIS = 1_000;
+
     /** A node that does not state the mode of a grant does not say when it ends either. */
     private static final String NODE_TOO_OLD =
             "this node is too old for this client: upgrade the service to 1.4.0 or later";
@@ -238,8 +241,14 @@ final class AcquireCall {
     }
 
     void onDeadlock(Frame event) {
-        if (request != null && request.id() == event.number("requestId")) {
-            deadlockedRequest = request;
+        if (request == null || request.id() != event.number("requestId")) {
+            return;
+        }
+        boolean isRepeated = deadlockedRequest != null;
+        deadlockedRequest = request;
+        if (isRepeated) {
+            scheduler.onTimeout(grants, YIELD_AGAIN_MILLIS, this::yieldIfInTheWay);
+        } else {
             yieldIfInTheWay();
         }
     }
@@ -276,7 +285,6 @@ final class AcquireCall {
         boolean isProven = true;
         boolean isRough = false;
         for (LockTurns lock : turns) {
-            // The request has a new id if it was repeated.
             lock.onAcquiring(sent);
             Frame grant = granted.getOrDefault(lock.lock().lockName(), reply);
             LatestEnd end = lock.latestEndOf(grant);
