@@ -219,6 +219,18 @@ for (const [way, release] of Object.entries(WAYS_TO_RELEASE))
   );
 
 test(
+  "releaseOfALostGrant_needsOnlyTheRightToAcquire",
+  inMemory(
+    async ({ service, alice }) => {
+      const grant = await alice.lock.acquireLock(NEW_DOC);
+      await service.revoke(DOC);
+      await assert.rejects(alice.lock.releaseLock(grant), { errorCode: -14006 });
+    },
+    { allow: { alice: ["documents=acquire,create"] } },
+  ),
+);
+
+test(
   "steal_runsItsCallbackOnce_evenIfThatFindsAnotherLockBusy",
   inMemory(async ({ alice, bob }) => {
     await bob.lock.acquireLock(NEW_DOC);
@@ -228,5 +240,26 @@ test(
     const stealing = locks.request("cart", { steal: true }, () => runs++ || alice.lock.acquireLock(DOC));
     await assert.rejects(stealing, { errorCode: -14007 });
     assert.equal(runs, 1);
+  }),
+);
+
+// Deadlocks
+
+test(
+  "deadlockedList_yieldsOnlyOnceASecond_toAListThatCannotStart",
+  inMemory(async ({ advance, alice, bob, ops }) => {
+    const lockOf = (lockName) => ({ ...NEW_DOC, lockName });
+    await alice.lock.withLock(lockOf("B"), async () => {
+      await bob.lock.acquireLock(lockOf("A"));
+      const waiting = bob.lock.acquireLock({ ...lockOf("B"), retry: true });
+      waiting.catch(() => {});
+      await advance(0);
+      for (const first of ["B", "A"])
+        alice.lock.withLock({ channel: DOC.channel, lockNames: [first, "C"], create: true }, () => {}).catch(() => {});
+
+      await advance(3_500);
+
+      assert.equal(ops().filter((op) => op === "cancelAcquire").length, 4);
+    });
   }),
 );

@@ -92,7 +92,10 @@ export class Rights {
     return this.rules.some((rule) => rule.rights.includes(right) && rule.channel.test(channel) && rule.lock.test(name));
   }
 
-  /** Throws unless the session may send the request. It can always release what it holds. @param {Session} session @param {Json} request */
+  /**
+   * Throws unless the session may send the request. It can release what it holds or may acquire.
+   * @param {Session} session @param {Json} request
+   */
   check(session, request) {
     const needed = neededFor(request);
     const lockNames = lockNamesOf(request);
@@ -100,7 +103,8 @@ export class Rights {
     if (!missing.length) return;
     const { locks } = session.service.channel(request);
     const isInvolved = (/** @type {string} */ name) => locks.get(name)?.ownerOf(session) ?? locks.get(name)?.waiterOf(session);
-    if (missing.join() === "release" && lockNames.every(isInvolved)) return;
+    const mayOwn = (/** @type {string} */ name) => this.has("acquire", request.channel, name) || isInvolved(name);
+    if (missing.join() === "release" && lockNames.every(mayOwn)) return;
     throw new GatewayRefusal(FORBIDDEN, `your token does not grant the required rights for this channel or lock: ${needed.join(", ")}`);
   }
 }

@@ -131,9 +131,15 @@ record RequestHandler(
         long nowMillis = timers.monotonicMillis();
         return request.allLockNames().stream()
                 .allMatch(lockName -> needsNoGracePeriod
-                        ? session.grants().find(channel, lockName) != null
-                                || session.requests().pendingAcquireOf(channel, lockName) != null
+                        ? mayOwn(session, channel, lockName)
                         : session.lostRights().covers(request.operation(), channel, lockName, nowMillis));
+    }
+
+    /** The right to acquire suffices, so that the shard answers a release that is resent, or whose grant has been lost. */
+    private static boolean mayOwn(ClientSession session, ChannelKey channel, String lockName) {
+        return session.rights().allows(Operation.ACQUIRE_LOCK, channel.name(), lockName)
+                || session.grants().find(channel, lockName) != null
+                || session.requests().pendingAcquireOf(channel, lockName) != null;
     }
 
     /** Refuses a request if another pending request has its id, or if the session has too many pending requests. */

@@ -266,7 +266,7 @@ final class MemoryGateway implements Transport {
         }
     }
 
-    /** An owner can always release what it holds, but needs the right for the storage that a commit writes. */
+    /** Whoever owns a lock or may acquire it can release it, but needs the right for the storage that a commit writes. */
     private static boolean releasesOwnGrants(Rights rights, MemorySession session, Request request) {
         Commit commit = request.commit();
         boolean mayWrite = commit == null
@@ -275,7 +275,12 @@ final class MemoryGateway implements Transport {
         return request.releasesGrants()
                 && rights.allowsOnlyAnOwner(request)
                 && mayWrite
-                && request.allLockNames().stream().allMatch(lockName -> session.owns(request.channel(), lockName));
+                && request.allLockNames().stream()
+                        .allMatch(lockName -> session.owns(request.channel(), lockName)
+                                || rights.allows(
+                                        Operation.ACQUIRE_LOCK,
+                                        request.channel().name(),
+                                        lockName));
     }
 
     private static void hangUp(MemorySocket socket, CloseCode code) {

@@ -102,9 +102,11 @@ public final class RightsMatrix {
         return right.equals("subscribe") || right.equals("get") || right.startsWith("storage.");
     }
 
+    /** A session that may acquire a lock may also release it. */
     private static String allRightsExcept(String right) {
+        List<String> left = right.equals("release") ? List.of(right, "acquire") : List.of(right);
         return String.join(
-                ",", RIGHT_NAMES.stream().filter(name -> !name.equals(right)).toList());
+                ",", RIGHT_NAMES.stream().filter(name -> !left.contains(name)).toList());
     }
 
     private static Request request(Operation operation) {

@@ -37,6 +37,36 @@ class MemoryNodeTest {
     }
 
     @Test
+    void lostGrant_closesWithoutTheRightToRelease() throws Exception {
+        Grant grant = node.connect("carol", List.of("room=acquire,create")).acquire("room", "seat-12", CREATE);
+        node.disconnect("carol");
+        node.advance(Duration.ofMinutes(1));
+
+        CompletableFuture<Void> released = grant.releaseAsync();
+        node.reconnect("carol");
+        node.advance(Duration.ofSeconds(10));
+
+        assertThat(released).isCompleted();
+    }
+
+    @Test
+    void deadlockedList_yieldsOnlyOnceASecond_toAListThatCannotStart() throws Exception {
+        List<String> events = new CopyOnWriteArrayList<>();
+        LocksClient carol = node.connect(LocksClient.builder("ws://unused/rtm", "carol")
+                .onSessionEvent(event -> events.add(event.text("type"))));
+        carol.acquire("room", "B", CREATE);
+        bob.acquire("room", "A", CREATE);
+        bob.acquireAsync("room", "B", CREATE);
+        node.advance(Duration.ZERO);
+
+        carol.acquireAllAsync("room", List.of("B", "C"), CREATE);
+        carol.acquireAllAsync("room", List.of("A", "C"), CREATE);
+        node.advance(Duration.ofMillis(3_500));
+
+        assertThat(events).filteredOn("DEADLOCK"::equals).hasSizeBetween(4, 5);
+    }
+
+    @Test
     void revokedLock_isLostAtOnce_andTheNextWaiterHasIt() throws Exception {
         Grant grant = alice.acquire("room", "seat-12", CREATE);
         List<String> causes = new CopyOnWriteArrayList<>();

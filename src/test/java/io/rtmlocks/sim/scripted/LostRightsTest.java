@@ -140,6 +140,19 @@ class LostRightsTest {
         assertCanFinishHerWork();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"releaseLock", "commitLock"})
+    void withOnlyTheRightToAcquire_aResentReleaseGetsItsReply_andANewOneFindsNoGrant(String op) {
+        renew("c=acquire");
+        JsonObject release = alice.lockRequest(op, "l");
+        alice.callSuccessfully(release);
+
+        resumeAt(1, "c=acquire");
+
+        alice.callSuccessfully(release);
+        alice.callRefused(-14_006, alice.lockRequest(op, "l"));
+    }
+
     @Test
     void sessionWithoutTheGrant_cannotReleaseEvenALockThatIsKeptForItsUser() {
         alice.callLock("acquireLock", "seat", "create", true, "keepSeconds", 600);
