@@ -28,7 +28,8 @@ export class HttpBackend {
   /** The words that their author has cancelled: in which editor, and whether a save with them had already begun. */
   #cancelled = new Map();
   #rows = new Map();
-  #words = 0;
+  /** By word, the editor in which it was typed. */
+  #authors = new Map();
 
   constructor(world) {
     this.world = world;
@@ -47,8 +48,10 @@ export class HttpBackend {
     });
   }
 
-  newWord() {
-    return `w${++this.#words}`;
+  newWord(editor) {
+    const word = `w${this.#authors.size + 1}`;
+    this.#authors.set(word, editor);
+    return word;
   }
 
   /** `sources` lists who has written the row, or has made it look different. */
@@ -63,7 +66,7 @@ export class HttpBackend {
     this.#write(row, { ...row.record, text: `${row.record.text} ${this.newWord()}` }, "an import");
   }
 
-  /** A save that has begun may still store a cancelled word, and that editor's next one may remove it again. */
+  /** A save that has begun may still store a cancelled word, and that editor's next edit removes it again, also after a reload. */
   cancel(word, editor, isBeingSaved) {
     this.#cancelled.set(word, { editor, isSent: isBeingSaved || this.sent.has(word) });
   }
@@ -72,7 +75,9 @@ export class HttpBackend {
     const words = wordsOf(record);
     const revived = words.filter((word) => this.#cancelled.get(word)?.isSent === false);
     if (revived.length) this.world.broken("noCancelledTextIsSaved", `${source} stores ${revived}`);
-    const erased = wordsOf(row.record).filter((word) => !words.includes(word) && this.#cancelled.get(word)?.editor !== source);
+    const editors = [source, ...words.filter((word) => !this.stored.has(word)).map((word) => this.#authors.get(word))];
+    const wasCancelled = (word) => this.#cancelled.has(word) && editors.includes(this.#cancelled.get(word).editor);
+    const erased = wordsOf(row.record).filter((word) => !words.includes(word) && !wasCancelled(word));
     if (erased.length) this.world.broken("noStoredTextIsOverwritten", `${source} erases ${erased}`);
     for (const word of words) this.stored.add(word);
     row.record = this.normalize(record, this.world.now);

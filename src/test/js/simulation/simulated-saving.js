@@ -113,7 +113,7 @@ class Tab {
   type() {
     const { world, editor } = this;
     if (!editor?.handle.state.editable) return;
-    const [word, { value }] = [world.http.newWord(), editor.handle.state];
+    const [word, { value }] = [world.http.newWord(editor.name), editor.handle.state];
     this.#noteTyped(word);
     editor.handle.edit({ ...value, text: `${value.text} ${word} ` });
     if (!editor.autosave && world.chance(0.2)) editor.handle.save();
