@@ -102,7 +102,7 @@ public record Rights(
 
     /**
      * Whether the request lacks only rights that an owner keeps after losing them: to release its grant, and for a while to get a ticket or
-     * to write storage under it. The session's gateway checks that it is such an owner.
+     * to write storage under it. The session's gateway checks that it is such an owner, or for a release, that it may be one.
      */
     public boolean allowsOnlyAnOwner(Request request) {
         boolean isUnderGrant = request instanceof Request.WriteMetadata write

@@ -443,8 +443,12 @@ final class LockTurns {
     }
 
     private CompletableFuture<Void> release(Grant released, Map<String, Object> fields) {
+        return giveUp(released, () -> sendReleaseOfGrant(fields));
+    }
+
+    private CompletableFuture<Void> sendReleaseOfGrant(Map<String, Object> fields) {
         latestRelease = fields;
-        return giveUp(released, () -> sendRelease(fields));
+        return sendRelease(fields);
     }
 
     /** Repeats the release of a grant that a renewal with a higher id has overtaken. The service ignores the first one as outdated. */
@@ -515,7 +519,7 @@ final class LockTurns {
             var _ = giveUp(
                     committed,
                     () -> commit.<Void>thenApply(reply -> null)
-                            .exceptionallyCompose(failure -> sendRelease(committed.fields())));
+                            .exceptionallyCompose(failure -> sendReleaseOfGrant(committed.fields())));
         }
         return commit;
     }

@@ -120,7 +120,7 @@ record RequestHandler(
         }
     }
 
-    /** Whether the session may release or use its grants like this, although its token does not allow it. */
+    /** Whether the session may release a lock or use its grant like this, although its token does not allow it. */
     private boolean isOwnersRight(ClientSession session, Request request) {
         ChannelKey channel = request.channel();
         Commit commit = request.commit();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,21 @@ class MemoryNodeTest {
     @AfterEach
     void close() {
         node.close();
+    }
+
+    @Test
+    void commitTimesOutBehindARenewal_theLockIsFreeAfterTheOutage() throws Exception {
+        Grant grant = alice.acquire("room", "seat-12", CREATE.ttl(Duration.ofMinutes(2)));
+        IntStream.range(0, 60).forEach(i -> node.refuseNext("acquireLock", -14009));
+        IntStream.range(0, 50).forEach(i -> node.refuseNext("releaseLock", -14002));
+        grant.renewAsync(AcquireOptions.EXISTING);
+        node.advance(Duration.ZERO);
+
+        CompletableFuture<Void> commit = grant.commitAsync(Map.of("k", "v"), false);
+        node.advance(Duration.ofMinutes(10));
+
+        assertThat(commit).isCompletedExceptionally();
+        assertThat(bob.tryAcquire("room", "seat-12", CREATE)).isPresent();
     }
 
     @Test
