@@ -14,9 +14,9 @@ public class Operator {
         admin.attentionGet();
         admin.usersGet(null, null);
         admin.usersUserIdGet("ann");
-        admin.channelsGet(null, null, null, null, null, null);
+        admin.channelsGet(null, null, null, null, null, null, null, null, null, null);
         admin.locksChannelTypeChannelLockNameGet("MESSAGE", "c", "a");
-        System.out.println(admin.locksGet(null, null, null, null, null, null).getLocks().get(0).getOwner());
+        System.out.println(admin.locksGet(null, null, null, null, null, null, null, null, null, null, null).getLocks().get(0).getOwner());
         System.out.println(admin.disconnectPost(new DisconnectPostRequest().userId("ann")).getDisconnected());
         admin.usersUserIdSignOutPost("ann", new UsersUserIdSignOutPostRequest());
         admin.blocksGet(null);

@@ -91,7 +91,7 @@ class OpenApiGeneratorSuite {
                                 PROGRAMS.resolve("Shop.java").toString(),
                                 url)
                         .lines())
-                .containsExactly("ann", "sold", "0");
+                .containsExactly("ann", "sold", "0", "409", "409", "0", "2");
     }
 
     @Test
