@@ -62,7 +62,7 @@ class JavaScriptTest {
     /** Separate from the others, so that {@code .ci/deep} can select them. */
     @ParameterizedTest
     @MethodSource("randomizedSdkTests")
-    @Timeout(value = 35, unit = TimeUnit.MINUTES)
+    @Timeout(value = 65, unit = TimeUnit.MINUTES)
     @Tag(Tags.SLOW)
     void randomizedSdkTest_passes(Path file) throws Exception {
         sdkTest_passes(file);

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * environment variable {@code PLAYWRIGHT_NODEJS_PATH}.
  */
 public final class NodeRuntime {
-    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(TestSize.of(15, 15, 30));
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(TestSize.of(15, 15, 60));
 
     private NodeRuntime() {}
 

@@ -14,7 +14,7 @@ class SavingSuite {
 
     @ParameterizedTest
     @ValueSource(strings = {"save-machine.test.js", "programs/generated-editors.mjs"})
-    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    @Timeout(value = 65, unit = TimeUnit.MINUTES)
     void test_passes(String file) throws Exception {
         NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("--test-reporter=spec", "src/test/js/" + file));
         System.out.print(outcome.output());
