@@ -4,6 +4,7 @@ package io.rtmlocks.lock.invariant;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 
 /** A request takes effect if and only if its session is online with the same epoch (protocol/sessions.md). */
 final class OnlyCurrentEpochIsAccepted implements Invariant {
@@ -31,9 +32,20 @@ final class OnlyCurrentEpochIsAccepted implements Invariant {
             boolean wasRejected = applied.effects().stream()
                     .anyMatch(effect -> effect instanceof Effect.SessionNotOnline notOnline
                             && notOnline.caller().equals(caller));
-            if (isCurrent == wasRejected || (wasRejected && applied.effects().size() > 1)) {
+            long ownEffects = applied.effects().stream()
+                    .filter(effect -> !makesRoom(effect))
+                    .count();
+            if (isCurrent == wasRejected || (wasRejected && ownEffects > 1)) {
                 fail("%s is %s, and had %s", caller, isCurrent ? "here" : "not here", applied.effects());
             }
         }
+    }
+
+    /** After any command, the table may remove unused temporary locks (protocol/locks.md). That is not the request's doing. */
+    private static boolean makesRoom(Effect effect) {
+        return effect instanceof Effect.LockEventPublished(LockEvent event)
+                && event.type() == LockEvent.Type.REMOVED
+                && event.publisher().isEmpty()
+                && "".equals(event.previousOwner());
     }
 }

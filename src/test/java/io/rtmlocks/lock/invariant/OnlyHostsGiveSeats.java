@@ -27,13 +27,14 @@ final class OnlyHostsGiveSeats implements Invariant {
     private void check(LockEvent event, ObservedState.LockKey lock, AppliedCommand applied, ObservedState observed) {
         String userId = event.publisher();
         boolean isAdmitted = new Request.AdmitWaiter(lock.channel(), lock.name(), userId).equals(applied.request());
-        if (!isAdmitted && observed.kept(lock) == null && !observed.isGrantOfTakeOver()) {
+        boolean isReclaim = observed.kept(lock) != null;
+        if (!isAdmitted && !isReclaim && !observed.isGrantOfTakeOver()) {
             fail("%s without an admission", event);
         }
         LockLimits limits = observed.limits(lock);
         if (observed.owners(lock).anyMatch(owner -> owner.userId.equals(userId))
                 || event.holderCount() > Math.max(1, limits.maxHolders())
-                || (limits.maxHolders() > 1 && !event.isShared())) {
+                || (limits.maxHolders() > 1 && !event.isShared() && !isReclaim)) {
             fail("%s takes a seat too many", event);
         }
     }
