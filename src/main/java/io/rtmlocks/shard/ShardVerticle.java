@@ -215,6 +215,11 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     }
 
     @Override
+    public boolean hasThrownAt(long index) {
+        return replicaTable.hasThrownAt(index);
+    }
+
+    @Override
     public void onLogFailed(Throwable failure) {
         replicaTable.stop(failure);
     }

@@ -694,6 +694,11 @@ public final class Simulation implements SimulatedNode.Surroundings {
         }
 
         @Override
+        public boolean hasThrownAt(long index) {
+            return stateMachine.hasThrownAt(index);
+        }
+
+        @Override
         public void onLogFailed(Throwable failure) {
             count("stopped replicas");
             if (loadFault == LoadFault.NONE && !InjectedFailure.isCauseOf(failure)) {

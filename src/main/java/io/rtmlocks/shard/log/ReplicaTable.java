@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * FOLLOWER | the replica wins an election                       | become ELECTED
  * ELECTED  | the table is settled                               | become LEADER, and serve clients
  * ELECTED  | the table is unsettled                             | ask the other voters for a copy
- * ELECTED  | all voters refuse, or a majority after two seconds | confirm this table's skips; if out of step, only when all refuse
+ * ELECTED  | all voters refuse, or after two seconds, a         | confirm this table's skips; if out of step, only when all refuse
+ *          |   majority on which the command has thrown         |
  * ELECTED  | as above, but an earlier process may have applied  | stop the replica, because that command may have been
  *          |   a command that this table has skipped            |   acknowledged to a client
  * any      | asked for a copy after skipping such a command     | stay silent instead of refusing
@@ -216,6 +217,11 @@ public final class ReplicaTable {
                 && skipped().confirmation().indexes().stream().anyMatch(host.log()::wasAppliedBeforeStart);
     }
 
+    /** Whether the command with this index has thrown on this replica. Known until the table is settled again. */
+    public boolean hasThrownAt(long index) {
+        return undoable.hasThrownAt(index);
+    }
+
     private void onFailure(Command command, Throwable failure) {
         failedAtMillis = monotonicMillis.getAsLong();
         host.onCommandFailed(command, failure);
@@ -348,8 +354,7 @@ public final class ReplicaTable {
     private void continueFetch(long nowMillis) {
         unsettledSinceMillis = unsettledSinceMillis == NONE ? nowMillis : unsettledSinceMillis;
         long waitedMillis = nowMillis - unsettledSinceMillis;
-        boolean isOutOfStep = skipped().isOutOfStep();
-        if (role == Role.FOLLOWER && !isOutOfStep && waitedMillis < CONFIRMATION_WAIT_MILLIS) {
+        if (role == Role.FOLLOWER && !skipped().isOutOfStep() && waitedMillis < CONFIRMATION_WAIT_MILLIS) {
             return;
         }
         fetch = fetch == null
@@ -360,7 +365,7 @@ public final class ReplicaTable {
             adopt(copy);
         } else if (role == Role.ELECTED
                 && (fetch.isRefusedByAll()
-                        || (!isOutOfStep
+                        || (hasThrownAt(skipped().firstUnsettledIndex())
                                 && fetch.isRefusedByMajority()
                                 && waitedMillis >= MISSING_VOTER_WAIT_MILLIS))) {
             fetch.close();

@@ -240,6 +240,11 @@ public interface ShardLog {
             return false;
         }
 
+        /** Whether the command with this index, whose skip is not confirmed yet, has thrown on this replica. */
+        default boolean hasThrownAt(long index) {
+            return false;
+        }
+
         /**
          * Called when the log has failed, which stops the replica but keeps its files. If the replica starts again, {@link #install} is
          * called.

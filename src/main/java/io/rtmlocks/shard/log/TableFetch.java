@@ -22,7 +22,10 @@ public interface TableFetch {
         return null;
     }
 
-    /** Whether this replica and those that have refused are a majority of the voters, and no copy is arriving. */
+    /**
+     * Whether this replica and those that have refused because the same command threw on them are a majority of the voters, and no copy is
+     * arriving.
+     */
     default boolean isRefusedByMajority() {
         return true;
     }

@@ -39,6 +39,9 @@ public final class UndoableTable {
     private final Set<Long> failed = new HashSet<>();
     private final Set<Long> confirmed = new HashSet<>();
 
+    /** The indexes of the commands that have thrown here since the table was last settled. Adopting a copy does not change them. */
+    private final Set<Long> thrown = new HashSet<>();
+
     private UndoLog undoLog;
     private long forgottenAtSnapshot;
     private List<Effect> lastEffects = List.of();
@@ -98,6 +101,7 @@ public final class UndoableTable {
             }
             lastEffects = List.of();
             failed.add(index);
+            thrown.add(index);
             onFailure.accept(command, e);
             return false;
         }
@@ -158,6 +162,11 @@ public final class UndoableTable {
         return tryApply(index, moment, command);
     }
 
+    /** Whether this unconfirmed skip is the replica's own, and has not merely come with another replica's table. */
+    boolean hasThrownAt(long index) {
+        return thrown.contains(index);
+    }
+
     /** A copy can be passed to {@link #adopt} only if its last index is at least this. */
     long adoptableIndexMin() {
         return undoLog.baseIndex();
@@ -182,6 +191,9 @@ public final class UndoableTable {
      * longer be undone, so this must not be called while a stored log is being replayed.
      */
     void compact() {
+        if (table.skipped().isSettled()) {
+            thrown.clear();
+        }
         long forgotten = table.forgottenReplies();
         long newlyForgotten = forgotten - forgottenAtSnapshot;
         boolean isDue = undoLog.isFull()

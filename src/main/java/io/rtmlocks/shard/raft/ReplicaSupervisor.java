@@ -106,11 +106,8 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
                 factory.clocks().random(),
                 factory.roundsByThread().computeIfAbsent(Thread.currentThread(), thread -> new ReplicationRounds()));
         this.stateMachine = stateMachine;
-        this.tableTransfer = new TableTransfer(
-                ports,
-                stateMachine::scan,
-                () -> !stateMachine.lacksEarlierCommand(),
-                factory.settings().snapshotChunkBytes());
+        this.tableTransfer =
+                new TableTransfer(ports, stateMachine, factory.settings().snapshotChunkBytes());
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.rtmlocks.shard.raft;
 import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.SnapshotScan;
+import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.log.SnapshotTask;
 import io.rtmlocks.shard.log.StoredTable;
 import io.rtmlocks.shard.log.TableFetch;
@@ -16,10 +17,9 @@ import io.rtmlocks.wire.binary.SnapshotCodec;
 import io.rtmlocks.wire.binary.SnapshotPart;
 import io.rtmlocks.wire.binary.TaggedCodec;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -75,19 +75,13 @@ final class TableTransfer {
     private record Offer(Progress progress, List<SnapshotPart> parts) {}
 
     private final RaftPorts ports;
-    private final Supplier<SnapshotScan> table;
-    private final BooleanSupplier mayRefuse;
+    private final ShardLog.ShardStateMachine table;
     private final SnapshotTask snapshots;
     private @Nullable Offer offer;
     private long partsSent;
     private @Nullable Fetch fetch;
 
-    /**
-     * @param mayRefuse whether this replica may answer that it has no suitable table; if not, it stays silent. A new leader counts each
-     *     refusal as a vote to skip the command that has failed
-     */
-    TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, BooleanSupplier mayRefuse, int partBytes) {
-        this.mayRefuse = mayRefuse;
+    TableTransfer(RaftPorts ports, ShardLog.ShardStateMachine table, int partBytes) {
         this.ports = ports;
         this.table = table;
         this.snapshots = new SnapshotTask(ports.executor()::schedule, partBytes);
@@ -132,16 +126,25 @@ final class TableTransfer {
         if (offer != null && offer.progress.satisfies(request)) {
             sendPart(offer, receiver, request);
         } else if (!snapshots.isRunning()) {
-            SnapshotScan scan = table.get();
+            SnapshotScan scan = table.scan();
             Progress progress = Progress.of(scan.header());
             if (progress.satisfies(request)) {
                 snapshots.start(scan, written -> sendPart(new Offer(progress, written.parts()), receiver, request));
             } else {
                 scan.close();
-                if (mayRefuse.getAsBoolean()) {
-                    send(receiver, new Part(progress, 0, 0, new byte[0]));
-                }
+                refuse(receiver, request, progress.lastIndex);
             }
+        }
+    }
+
+    /**
+     * A new leader counts a refusal that names the requested index as a vote to skip that command, so only a replica on which it has thrown
+     * names it. A replica stays silent if an earlier process may have applied a command that it has skipped.
+     */
+    private void refuse(ReplicaEndpoint receiver, PartRequest request, long lastIndex) {
+        if (!table.lacksEarlierCommand()) {
+            long unsettledIndex = table.hasThrownAt(request.unsettledIndex) ? request.unsettledIndex : 0;
+            send(receiver, new Part(new Progress(lastIndex, unsettledIndex), 0, 0, new byte[0]));
         }
     }
 
@@ -164,7 +167,10 @@ final class TableTransfer {
         private final long indexMin;
         private final long unsettledIndex;
         private final Supplier<List<ReplicaEndpoint>> sources;
-        private final Set<ReplicaEndpoint> refusing = new HashSet<>();
+
+        /** The replicas that have refused, each with the unsettled index that it has named. */
+        private final Map<ReplicaEndpoint, Long> refusing = new HashMap<>();
+
         private final List<byte[]> parts = new ArrayList<>();
         private @Nullable ReplicaEndpoint source;
         private @Nullable Progress progress;
@@ -201,7 +207,7 @@ final class TableTransfer {
                 return;
             }
             if (!part.progress.satisfies(nextRequest())) {
-                refusing.add(sender);
+                refusing.put(sender, part.progress.unsettledIndex);
                 return;
             }
             refusing.remove(sender);
@@ -234,13 +240,15 @@ final class TableTransfer {
         @Override
         public boolean isRefusedByMajority() {
             List<ReplicaEndpoint> others = sources.get();
-            long refusals = others.stream().filter(refusing::contains).count();
-            return source == null && 2 * (refusals + 1) > others.size() + 1;
+            long votes = others.stream()
+                    .filter(each -> refusing.getOrDefault(each, -1L) == unsettledIndex)
+                    .count();
+            return source == null && 2 * (votes + 1) > others.size() + 1;
         }
 
         @Override
         public boolean isRefusedByAll() {
-            return refusing.containsAll(sources.get());
+            return refusing.keySet().containsAll(sources.get());
         }
 
         @Override

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Alice's acquire throws on some of three replicas, after it has given her the lock. Bob asks for the same lock in the same log entry. */
@@ -168,6 +169,25 @@ class FailingCommandReplicasTest {
         simulation.runFor(300);
 
         assertThat(simulation.leader()).isEqualTo(next);
+        assertOutcome(false);
+    }
+
+    /** Neither follower has a better table than the other, but only one of them has seen each command throw. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void eachFollowerThrowsOnAnotherCommand_andTheLeaderIsCutOff_bothTakeEffect(int first) {
+        List<String> followers =
+                Simulation.NODES.stream().filter(node -> !node.equals(leader)).toList();
+        failures.plant((process, index, command) ->
+                command.equals(process.name().equals(followers.get(first)) ? ALICE_ACQUIRES : BOB_ACQUIRES)
+                        && !process.name().equals(leader));
+        simulation.append(ALICE_ACQUIRES);
+        simulation.append(BOB_ACQUIRES);
+        simulation.runFor(100);
+
+        simulation.isolate(leader, 7_000);
+        simulation.runFor(5_000);
+
         assertOutcome(false);
     }
 

@@ -132,6 +132,11 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
         return table.lacksEarlierCommand();
     }
 
+    @Override
+    public boolean hasThrownAt(long index) {
+        return table.hasThrownAt(index);
+    }
+
     boolean isStopped() {
         return table.isStopped();
     }
