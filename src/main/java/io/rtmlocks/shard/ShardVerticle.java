@@ -215,6 +215,11 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     }
 
     @Override
+    public boolean isSettled() {
+        return table().skipped().isSettled();
+    }
+
+    @Override
     public boolean hasThrownAt(long index) {
         return replicaTable.hasThrownAt(index);
     }

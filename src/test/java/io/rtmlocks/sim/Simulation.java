@@ -694,6 +694,11 @@ public final class Simulation implements SimulatedNode.Surroundings {
         }
 
         @Override
+        public boolean isSettled() {
+            return stateMachine.isSettled();
+        }
+
+        @Override
         public boolean hasThrownAt(long index) {
             return stateMachine.hasThrownAt(index);
         }

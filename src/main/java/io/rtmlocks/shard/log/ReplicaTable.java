@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
  * FOLLOWER | the replica wins an election                       | become ELECTED
  * ELECTED  | the table is settled                               | become LEADER, and serve clients
  * ELECTED  | the table is unsettled                             | ask the other voters for a copy
- * ELECTED  | all voters refuse, or after two seconds, a         | confirm this table's skips; if out of step, only when all refuse
- *          |   majority on which the command has thrown         |
+ * ELECTED  | all voters refuse, or after two seconds, a         | confirm this table's skips. If it is out of step, or its first
+ *          |   majority on which the first skip has thrown      |   skip came with a copy, that takes all voters
  * ELECTED  | as above, but an earlier process may have applied  | stop the replica, because that command may have been
  *          |   a command that this table has skipped            |   acknowledged to a client
  * any      | asked for a copy after skipping such a command     | stay silent instead of refusing

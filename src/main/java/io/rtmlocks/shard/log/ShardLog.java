@@ -240,6 +240,11 @@ public interface ShardLog {
             return false;
         }
 
+        /** Whether the table has skipped exactly the commands that the log confirms. */
+        default boolean isSettled() {
+            return true;
+        }
+
         /** Whether the command with this index, whose skip is not confirmed yet, has thrown on this replica. */
         default boolean hasThrownAt(long index) {
             return false;

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A snapshot is also due when the shard's format has been raised. A snapshot that fails, or for which the disk is not ready, is tried
  * again later: the log still has all its entries, so the replica goes on.
  *
+ * <p>No snapshot starts while the table has an unconfirmed skip. A replica that loads a snapshot cannot try the skipped command itself, so
+ * one replica's failure would spread to the others.
+ *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
  * <p>The thresholds are a compromise. A long log costs garbage collection time, because it is kept in memory, while each snapshot takes
@@ -94,7 +97,7 @@ final class LogCompaction {
      */
     void startIfDue(long index) {
         appliedIndex = index;
-        if (snapshots.isRunning() || isWaitingForRetry || !isDue() || stateMachine.lacksEarlierCommand()) {
+        if (snapshots.isRunning() || isWaitingForRetry || !isDue() || !stateMachine.isSettled()) {
             return;
         }
         if (store == null || store.takesSnapshot()) {

@@ -300,7 +300,7 @@ class LargeTableTest {
                         .answer("version", none -> table().version())
                         .answer("scan", none -> table.scan())
                         .answer("forgottenReplies", none -> table().forgottenReplies())
-                        .answer("lacksEarlierCommand", none -> table.lacksEarlierCommand())
+                        .answer("isSettled", none -> table().skipped().isSettled())
                         .run("install", given -> {
                             installs++;
                             table.install((LoadedTable) given[0]);

@@ -88,6 +88,7 @@ class ReplicatedLogTest {
         private int snapshotCount;
         private int installedCount;
         private long forgottenReplies;
+        private boolean isSettled = true;
         private boolean isThrowing;
         private @Nullable Throwable stoppedBy;
 
@@ -149,6 +150,11 @@ class ReplicatedLogTest {
         public SnapshotScan scan() {
             snapshotCount++;
             return table.scan();
+        }
+
+        @Override
+        public boolean isSettled() {
+            return isSettled;
         }
 
         @Override
@@ -447,6 +453,25 @@ class ReplicatedLogTest {
 
         assertThat(leader.log.isLeader()).isTrue();
         assertThat(leader.droppedGateways).containsExactly("a gateway");
+    }
+
+    @Test
+    void tableWithAnUnconfirmedSkip_getsNoSnapshotUntilItIsSettled() {
+        settings = snapshotsEvery(SNAPSHOT_EVERY_ENTRIES);
+        ReplicaNode leader = startAndElect();
+        ReplicaNode follower = nodes.get(followerOf(leader));
+        follower.isSettled = false;
+        while (leader.snapshotCount < 3) {
+            append(leader);
+        }
+        assertThat(follower.snapshotCount).isZero();
+
+        follower.isSettled = true;
+        append(leader);
+        runFor(500);
+
+        assertThat(follower.snapshotCount).isOne();
+        assertThat(follower.appliedCount).isEqualTo(leader.appliedCount);
     }
 
     @Test

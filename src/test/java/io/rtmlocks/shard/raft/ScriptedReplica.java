@@ -52,7 +52,7 @@ final class ScriptedReplica {
                 .answer("release", given -> "")
                 .answer("version", given -> version)
                 .answer("forgottenReplies", given -> 0L)
-                .answer("lacksEarlierCommand", given -> false)
+                .answer("isSettled", given -> true)
                 .answer("scan", given -> {
                     beforeScan.run();
                     return new LockTable(TableLimits.STANDARD).scan();

@@ -133,6 +133,11 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
     }
 
     @Override
+    public boolean isSettled() {
+        return table.table().skipped().isSettled();
+    }
+
+    @Override
     public boolean hasThrownAt(long index) {
         return table.hasThrownAt(index);
     }
