@@ -70,6 +70,7 @@ class JavaScriptTest {
 
     @ParameterizedTest
     @MethodSource("sdkTests")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void sdkTest_passes(Path file) throws Exception {
         NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("--test-reporter=spec", file.toString()));
         System.out.print(outcome.output());
