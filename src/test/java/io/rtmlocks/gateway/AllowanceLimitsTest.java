@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tags.SLOW)
 class AllowanceLimitsTest {
 
+    private final long createdNanos = System.nanoTime();
     private RunningNode node;
 
     @AfterEach
@@ -117,8 +118,8 @@ class AllowanceLimitsTest {
             carol.callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k0", "" + i));
         }
 
-        assertThat(workOf("alice")).isGreaterThan(400 / 4);
-        assertThat(workOf("carol")).as("each event has 30 KB").isGreaterThan(20 * 6);
+        assertThat(workOf("alice")).isGreaterThan(faded(400 / 4));
+        assertThat(workOf("carol")).as("each event has 30 KB").isGreaterThan(faded(20 * 6));
     }
 
     @Test
@@ -130,15 +131,15 @@ class AllowanceLimitsTest {
         IntStream.range(0, 100).forEach(i -> node.login("buyer" + i).subscribe("withStorage", true));
 
         node.login("alice").callSuccessfully("setChannelMetadata", "channel", "c", "data", MetadataItems.of("k", "v"));
-        // A login costs 20, and the figures fade with time.
-        assertThat(workOf("alice")).isBetween(100L, 20 + 64 * 3L);
+        // A login costs 20.
+        assertThat(workOf("alice")).isBetween(faded(100), 20 + 64 * 3L);
 
         TestClient bob = node.login("bob");
         for (int i = 0; i < 20; i++) {
             bob.callLock("setLock", "l" + i);
         }
 
-        assertThat(workOf("bob")).isBetween(20 + 20 * 2 + 10L, 20 + 20 * 7L);
+        assertThat(workOf("bob")).isBetween(faded(20 + 20 * 2 + 10), 20 + 20 * 7L);
         assertThat(workOf("buyer0")).isLessThan(40);
     }
 
@@ -155,7 +156,12 @@ class AllowanceLimitsTest {
             pool.get(seat % 4).callSuccessfully("setLock", "channel", "hall", "lockName", "seat-" + seat);
         }
 
-        assertThat(workOf("shop")).isGreaterThan(2_000 * 3L);
+        assertThat(workOf("shop")).isGreaterThan(faded(2_000 * 3));
+    }
+
+    /** What is left of work that was done when the test began. The figure of a user falls to about a third in each minute. */
+    private long faded(long work) {
+        return Math.round(work * Math.exp((createdNanos - System.nanoTime()) / 60e9));
     }
 
     private long workOf(String userId) {
