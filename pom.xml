@@ -55,8 +55,8 @@
     <test.jvm.count>4</test.jvm.count>
     <!-- Fewer, because each runs a real cluster, whose nodes take a starved leader for a dead one. -->
     <it.jvm.count>3</it.jvm.count>
-    <!-- Ends a test JVM that hangs. Set it to 0 for a long search. -->
-    <test.jvm.timeoutSeconds>2700</test.jvm.timeoutSeconds>
+    <!-- Ends a test JVM that hangs. It covers all classes that the JVM runs, on a slow machine too. Set it to 0 for a long search. -->
+    <test.jvm.timeoutSeconds>10800</test.jvm.timeoutSeconds>
     <!-- Most test code runs too briefly to repay the optimizing compiler. Leave this empty for a long search. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- Generous from the start, or the JVM runs a full collection whenever loaded classes fill their space. -->

@@ -41,7 +41,7 @@ public final class NodeRuntime {
         Programs.run(new ProcessBuilder(command).directory(app.toFile()));
     }
 
-    /** Runs Node in the project's directory. Throws if it takes more than 15 minutes. */
+    /** Runs Node in the project's directory. Throws if it takes longer than {@link #RUN_TIMEOUT}. */
     public static Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable().toString()));
         command.addAll(arguments);
