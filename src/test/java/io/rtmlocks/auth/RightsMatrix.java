@@ -88,11 +88,13 @@ public final class RightsMatrix {
         List<Row> rows = new ArrayList<>();
         new TreeMap<>(REQUIRED_RIGHTS).forEach((operation, requiredRight) -> {
             rows.add(new Row(operation, List.of(), false));
+            List<String> sufficientRights = rightsThatInclude(requiredRight);
             PATTERNS.forEach((pattern, coverage) -> {
                 boolean isCovered = coverage.get(isChannelWide(requiredRight) ? 1 : 0);
-                rows.add(new Row(operation, List.of(pattern + '=' + requiredRight), isCovered));
+                sufficientRights.forEach(
+                        right -> rows.add(new Row(operation, List.of(pattern + '=' + right), isCovered)));
                 rows.add(new Row(operation, List.of(pattern + "=*"), isCovered));
-                rows.add(new Row(operation, List.of(pattern + '=' + allRightsExcept(requiredRight)), false));
+                rows.add(new Row(operation, List.of(pattern + '=' + allRightsExcept(sufficientRights)), false));
             });
         });
         return rows;
@@ -103,8 +105,11 @@ public final class RightsMatrix {
     }
 
     /** A session that may acquire a lock may also release it. */
-    private static String allRightsExcept(String right) {
-        List<String> left = right.equals("release") ? List.of(right, "acquire") : List.of(right);
+    private static List<String> rightsThatInclude(String right) {
+        return right.equals("release") ? List.of(right, "acquire") : List.of(right);
+    }
+
+    private static String allRightsExcept(List<String> left) {
         return String.join(
                 ",", RIGHT_NAMES.stream().filter(name -> !left.contains(name)).toList());
     }
