@@ -5,6 +5,7 @@ import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Request;
 import java.util.List;
@@ -34,6 +35,10 @@ public record AppliedCommand(Moment moment, Command command, List<Effect> effect
                 && copy.sessionId().equals(first.sessionId())
                 && copy.requestId() == first.requestId()
                 && copy.stampedReply().equals(first.stampedReply());
+    }
+
+    static boolean removesFreeLock(LockEvent event) {
+        return event.type() == LockEvent.Type.REMOVED && "".equals(event.previousOwner());
     }
 
     /** @return the request of a client, null for another command */

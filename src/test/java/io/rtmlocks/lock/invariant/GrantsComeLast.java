@@ -19,11 +19,7 @@ final class GrantsComeLast implements Invariant {
                 .map(Effect.LockEventPublished::event)
                 .dropWhile(event -> event.type() != LockEvent.Type.ACQUIRED)
                 .filter(event -> event.type() != LockEvent.Type.ACQUIRED)
-                .filter(GrantsComeLast::hasOrHadOwner)
+                .filter(event -> !AppliedCommand.removesFreeLock(event))
                 .forEach(event -> fail("%s follows a grant", event));
-    }
-
-    private static boolean hasOrHadOwner(LockEvent event) {
-        return event.type() != LockEvent.Type.REMOVED || !"".equals(event.previousOwner());
     }
 }

@@ -44,8 +44,7 @@ final class OnlyCurrentEpochIsAccepted implements Invariant {
     /** After any command, the table may remove unused temporary locks (protocol/locks.md). That is not the request's doing. */
     private static boolean makesRoom(Effect effect) {
         return effect instanceof Effect.LockEventPublished(LockEvent event)
-                && event.type() == LockEvent.Type.REMOVED
-                && event.publisher().isEmpty()
-                && "".equals(event.previousOwner());
+                && AppliedCommand.removesFreeLock(event)
+                && event.publisher().isEmpty();
     }
 }
