@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  * FOLLOWER | unsettled for a second, or out of step             | ask the leader for a copy
  * FOLLOWER | the replica wins an election                       | become ELECTED
  * ELECTED  | the table is settled                               | become LEADER, and serve clients
- * ELECTED  | the table is unsettled                             | ask the other voters for a copy
- * ELECTED  | all voters refuse, or after two seconds, a         | confirm this table's skips. If it is out of step, or its first
- *          |   majority on which the first skip has thrown      |   skip came with a copy, that takes all voters
+ * ELECTED  | the table is unsettled                             | ask the other members for a copy
+ * ELECTED  | all members refuse, or after two seconds, a        | confirm this table's skips. If it is out of step, or its first
+ *          |   majority on which the first skip has thrown      |   skip came with a copy, that takes all members
  * ELECTED  | as above, but an earlier process may have applied  | stop the replica, because that command may have been
  *          |   a command that this table has skipped            |   acknowledged to a client
  * any      | asked for a copy after skipping such a command     | stay silent instead of refusing
@@ -71,7 +71,7 @@ public final class ReplicaTable {
                     + " go back to the release that wrote the folder, or let 'data restore' leave the command out";
 
     private static final long CONFIRMATION_WAIT_MILLIS = 1_000;
-    private static final long MISSING_VOTER_WAIT_MILLIS = 2_000;
+    private static final long MISSING_MEMBER_WAIT_MILLIS = 2_000;
     private static final long DELAY_MILLIS_MIN = 500;
 
     /** The longest delay of a failed command's result. It is well below the time for which a gateway waits for a reply. */
@@ -367,7 +367,7 @@ public final class ReplicaTable {
                 && (fetch.isRefusedByAll()
                         || (hasThrownAt(skipped().firstUnsettledIndex())
                                 && fetch.isRefusedByMajority()
-                                && waitedMillis >= MISSING_VOTER_WAIT_MILLIS))) {
+                                && waitedMillis >= MISSING_MEMBER_WAIT_MILLIS))) {
             fetch.close();
             fetch = TableFetch.WITHOUT_PEERS;
             if (lacksEarlierCommand()) {

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt to copy the table of another replica: a follower asks its leader, a leader the other voters. A replica needs a copy if it
+ * An attempt to copy the table of another replica: a follower asks its leader, a leader the other members. A replica needs a copy if it
  * disagrees with the log on which failed commands are {@linkplain io.rtmlocks.lock.SkippedCommands skipped}. The other replica refuses
  * unless its own table agrees with the log up to a later index. Called on the shard's context; it never throws.
  */
@@ -23,14 +23,14 @@ public interface TableFetch {
     }
 
     /**
-     * Whether this replica and those that have refused because the same command threw on them are a majority of the voters, and no copy is
+     * Whether this replica and those that have refused because the same command threw on them are a majority of the members, and no copy is
      * arriving.
      */
     default boolean isRefusedByMajority() {
         return true;
     }
 
-    /** Whether all other voters have refused. */
+    /** Whether all other members have refused. */
     default boolean isRefusedByAll() {
         return true;
     }

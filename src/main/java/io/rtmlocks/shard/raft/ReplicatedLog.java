@@ -415,10 +415,13 @@ public final class ReplicatedLog {
         return raft.node().getTerm().getTerm();
     }
 
-    /** @return the other voters for a leader, and the leader for a follower that knows it */
+    /**
+     * @return the other members for a leader, and the leader for a follower that knows it. Learners count, because the successor of a voter
+     *     that has lost its state may be the only replica on which a command has not thrown
+     */
     List<ReplicaEndpoint> peers() {
         if (isLeader()) {
-            return membership.voters().stream()
+            return membership.members().stream()
                     .filter(each -> !each.equals(self))
                     .toList();
         }

@@ -176,6 +176,28 @@ class FailingCommandReplicasTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void eachFollowerThrowsOnAnotherCommand_andTheLeaderIsCutOff_bothTakeEffect(int first) {
+        acquireThrowingOnOneFollowerEach(first);
+
+        simulation.isolate(leader, 7_000);
+        simulation.runFor(5_000);
+
+        assertOutcome(false);
+    }
+
+    /** Without a disk, the former leader returns as a learner, and is the only replica on which nothing has thrown. */
+    @ParameterizedTest
+    @ValueSource(ints = {3_007, 3_057, 3_107, 3_157, 3_207})
+    void eachFollowerThrowsOnAnotherCommand_andTheLeaderRestarts_bothTakeEffect(int downMillis) {
+        acquireThrowingOnOneFollowerEach(1);
+
+        simulation.kill(leader);
+        simulation.runFor(downMillis);
+        simulation.start(leader);
+
+        assertOutcome(false);
+    }
+
+    private void acquireThrowingOnOneFollowerEach(int first) {
         List<String> followers =
                 Simulation.NODES.stream().filter(node -> !node.equals(leader)).toList();
         failures.plant((process, index, command) ->
@@ -184,11 +206,6 @@ class FailingCommandReplicasTest {
         simulation.append(ALICE_ACQUIRES);
         simulation.append(BOB_ACQUIRES);
         simulation.runFor(100);
-
-        simulation.isolate(leader, 7_000);
-        simulation.runFor(5_000);
-
-        assertOutcome(false);
     }
 
     /** Without disks the nodes are upgraded one by one, and copy the table. With disks, all start again at once. */
