@@ -177,7 +177,7 @@ final class EntryApplier {
         loadingIndex = 0;
         lastCommandIndex = loaded.snapshot().lastIndex();
         stateMachine.install(loaded);
-        compaction.onTableInstalled(loaded.snapshot().bytes());
+        compaction.onTableInstalled(loaded.snapshot().bytes(), lastCommandIndex);
         applySlice();
     }
 }

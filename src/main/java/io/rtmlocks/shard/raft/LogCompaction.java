@@ -3,6 +3,7 @@ package io.rtmlocks.shard.raft;
 
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
+import io.rtmlocks.lock.SnapshotScan;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.shard.log.OldestFormat;
 import io.rtmlocks.shard.log.ShardLog.ShardStateMachine;
@@ -19,11 +20,13 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The log keeps some entries before the snapshot for followers that are slightly
  * behind, and accepts new entries while the snapshot is written.
  *
- * <p>A snapshot is also due when the shard's format has been raised. A snapshot that fails, or for which the disk is not ready, is tried
- * again later: the log still has all its entries, so the replica goes on.
+ * <p>A snapshot is also due when the shard's format has been raised, or when the log confirms the skip of a command that the last snapshot
+ * includes. A snapshot that fails, or for which the disk is not ready, is tried again later: the log still has all its entries, so the
+ * replica goes on.
  *
- * <p>No snapshot starts while the table has an unconfirmed skip. A replica that loads a snapshot cannot try the skipped command itself, so
- * one replica's failure would spread to the others.
+ * <p>While the table has an unconfirmed skip, a snapshot is postponed. A replica that loads a snapshot cannot try the skipped command
+ * itself, so one replica's failure would spread to the others. If commands keep throwing, the log would fill the heap, so the delay has a
+ * limit.
  *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
@@ -34,6 +37,9 @@ final class LogCompaction {
 
     private static final int RETAINED_BYTES_DIVISOR = 2;
     private static final long RETRY_MILLIS = 5_000;
+
+    /** How many times its usual length the log may reach while the table has an unconfirmed skip. */
+    private static final int UNSETTLED_LOG_FACTOR = 4;
 
     /** The memory that an entry needs in addition to its commands. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
@@ -47,10 +53,11 @@ final class LogCompaction {
     private final int retainedEntriesMax;
     private final Slices timers;
     private final OldestFormat oldestFormat = new OldestFormat();
-    private boolean isRetryDue;
+    private boolean isOwed;
     private boolean isWaitingForRetry;
     private long appliedIndex;
     private long snapshotBytes;
+    private long snapshotCommandIndex;
     private long entriesSinceSnapshot;
     private long bytesSinceSnapshot;
     private long forgottenAtSnapshot;
@@ -82,6 +89,8 @@ final class LogCompaction {
 
     void beforeCommand(Command command) {
         oldestFormat.onCommand(command, stateMachine.version());
+        isOwed |= command instanceof Command.SkipsConfirmed confirmed
+                && confirmed.indexes().stream().anyMatch(index -> index <= snapshotCommandIndex);
     }
 
     void onApplied(int entryBytes) {
@@ -97,7 +106,7 @@ final class LogCompaction {
      */
     void startIfDue(long index) {
         appliedIndex = index;
-        if (snapshots.isRunning() || isWaitingForRetry || !isDue() || !stateMachine.isSettled()) {
+        if (snapshots.isRunning() || isWaitingForRetry || !isDue()) {
             return;
         }
         if (store == null || store.takesSnapshot()) {
@@ -111,7 +120,9 @@ final class LogCompaction {
         int term = raft.entry(index).getTerm();
         RaftGroupMembersView members = raft.committedMembers();
         countFromHere();
-        snapshots.start(stateMachine.scan(), written -> {
+        SnapshotScan scan = stateMachine.scan();
+        snapshotCommandIndex = scan.header().lastIndex();
+        snapshots.start(scan, written -> {
             snapshotBytes = written.bytes();
             replaceEntries(RaftModelCodec.snapshotEntry(term, index, written.parts(), members));
         });
@@ -125,7 +136,7 @@ final class LogCompaction {
     }
 
     private void retryLater() {
-        isRetryDue = true;
+        isOwed = true;
         isWaitingForRetry = true;
         timers.schedule(RETRY_MILLIS, () -> {
             isWaitingForRetry = false;
@@ -136,14 +147,17 @@ final class LogCompaction {
     }
 
     private boolean isDue() {
-        if (isRetryDue || oldestFormat.isBefore(stateMachine.version())) {
-            return true;
+        if (stateMachine.isSettled()) {
+            return isOwed || oldestFormat.isBefore(stateMachine.version()) || hasGrown(1);
         }
+        return hasGrown(UNSETTLED_LOG_FACTOR) && !stateMachine.lacksEarlierCommand();
+    }
+
+    /** @param factor multiplies the thresholds of the settings */
+    private boolean hasGrown(long factor) {
         long forgotten = stateMachine.forgottenReplies() - forgottenAtSnapshot;
-        boolean hasManyEntries = entriesSinceSnapshot >= settings.snapshotEveryEntries();
-        if (!hasManyEntries
-                && bytesSinceSnapshot < settings.snapshotEveryBytes()
-                && forgotten < settings.snapshotEveryEntries()) {
+        if (Math.max(entriesSinceSnapshot, forgotten) < factor * settings.snapshotEveryEntries()
+                && bytesSinceSnapshot < factor * settings.snapshotEveryBytes()) {
             return false;
         }
         long freedBytes = bytesSinceSnapshot
@@ -167,13 +181,14 @@ final class LogCompaction {
     }
 
     /** Called when the state machine has loaded a snapshot from the leader or from the disk. */
-    void onTableInstalled(long bytes) {
+    void onTableInstalled(long bytes, long lastCommandIndex) {
+        snapshotCommandIndex = lastCommandIndex;
         snapshotBytes = bytes;
         countFromHere();
     }
 
     private void countFromHere() {
-        isRetryDue = false;
+        isOwed = false;
         oldestFormat.onSnapshot(stateMachine.version());
         entriesSinceSnapshot = 0;
         bytesSinceSnapshot = 0;

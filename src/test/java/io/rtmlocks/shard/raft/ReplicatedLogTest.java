@@ -120,6 +120,7 @@ class ReplicatedLogTest {
 
         @Override
         public void apply(long index, Moment moment, String gateway, Command command) {
+            table.apply(index, moment, new Command.Tick());
             appliedCount++;
             moments.add(moment);
         }
@@ -472,6 +473,41 @@ class ReplicatedLogTest {
 
         assertThat(follower.snapshotCount).isOne();
         assertThat(follower.appliedCount).isEqualTo(leader.appliedCount);
+    }
+
+    @Test
+    void tableThatStaysUnsettled_getsEveryFourthSnapshot() {
+        settings = snapshotsEvery(SNAPSHOT_EVERY_ENTRIES);
+        ReplicaNode leader = startAndElect();
+        ReplicaNode follower = nodes.get(followerOf(leader));
+        follower.isSettled = false;
+
+        while (leader.snapshotCount < 9) {
+            append(leader);
+        }
+
+        assertThat(follower.snapshotCount).isEqualTo(2);
+    }
+
+    /** Otherwise a restart would bring back a command that the other replicas have skipped. */
+    @Test
+    void confirmedSkip_replacesTheSnapshot_onlyIfThatIncludesTheCommand() {
+        settings = snapshotsEvery(SNAPSHOT_EVERY_ENTRIES);
+        ReplicaNode leader = startAndElect();
+        append(leader);
+        long includedIndex = leader.table.lastIndex();
+        while (leader.snapshotCount < 1) {
+            append(leader);
+        }
+        append(leader);
+
+        leader.log.append("", new Command.SkipsConfirmed(List.of(leader.table.lastIndex()), 0));
+        runFor(500);
+        assertThat(nodes.values()).allMatch(each -> each.snapshotCount == 1);
+
+        leader.log.append("", new Command.SkipsConfirmed(List.of(includedIndex), 0));
+        runFor(500);
+        assertThat(nodes.values()).allMatch(each -> each.snapshotCount == 2);
     }
 
     @Test
