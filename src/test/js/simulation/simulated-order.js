@@ -19,6 +19,8 @@ const DEFAULT_TTL = 10;
 const BATCH_MIN = 260;
 /** More calls than the client begins at once. */
 const LARGE_BATCH_MIN = 1050;
+/** A logout waits two seconds for pending calls. On the slowest line, a later refusal may not reach the page in that time. */
+const LAST_REFUSAL_MS = 500;
 const BROKEN = 1006;
 
 /** @typedef {{ ttl: number, isOwned: boolean } | undefined} LockState undefined if the lock does not exist */
@@ -114,7 +116,8 @@ export class OrderSimulation extends Simulation {
     lock.acquireLock({ ...named, create: true }).catch(fail);
     await this.advance(SETTLE_MS);
     let refusals = this.pick([0, 1]);
-    this.server.troubleWith = ({ op }) => op === "commitLock" && refusals-- > 0 && -10021;
+    const refusesUntil = this.now + LAST_REFUSAL_MS;
+    this.server.troubleWith = ({ op }) => op === "commitLock" && this.now < refusesUntil && refusals-- > 0 && -10021;
     const call = this.pick([
       (name) => lock.setLock({ channel: "batch", lockName: name }),
       (name) => storage.setChannelMetadata({ channel: name, data: textOf(name) }),
