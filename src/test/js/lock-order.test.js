@@ -14,6 +14,8 @@ import { ORDER_SEEDS, forEachSeed } from "./support/seeds.js";
 
 const RATE_LIMITED = -10021;
 const OUTCOME_UNKNOWN = -14002;
+const NOT_OWNED = -14006;
+const BUSY = -14007;
 const UNAVAILABLE = -14009;
 
 const outcomeOf = (call) =>
@@ -384,6 +386,26 @@ test(
     await world.time.advance(2000);
     await world.last.reply(world.last.expect("ping"));
     world.last.expect("removeLock");
+  }),
+);
+
+test(
+  "resentAcquire_waitsForAnEarlierReleaseThatCoversItsId",
+  inWorld(async (world) => {
+    const { lock } = await (await world.page()).loggedIn();
+    [lock.acquireLock(LOCK), lock.releaseLock(LOCK), lock.acquireLock(LOCK)].forEach(outcomeOf);
+    await turn();
+    const [first, release, second] = ["acquireLock", "releaseLock", "acquireLock"].map((op) => world.last.expect(op));
+    await world.last.refuse(first, RATE_LIMITED);
+    await world.last.refuse(release, NOT_OWNED);
+    await world.last.refuse(second, OUTCOME_UNKNOWN);
+    await world.time.advance(2000);
+    await world.last.refuse(world.last.expect("acquireLock"), BUSY);
+    const repeatedRelease = world.last.expect("releaseLock");
+    assert.ok(repeatedRelease.acquireId > second.id);
+    world.last.expectNothing();
+    await world.last.refuse(repeatedRelease, NOT_OWNED);
+    assert.equal(world.last.expect("acquireLock").id, second.id);
   }),
 );
 
