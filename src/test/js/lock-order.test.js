@@ -14,8 +14,6 @@ import { ORDER_SEEDS, forEachSeed } from "./support/seeds.js";
 
 const RATE_LIMITED = -10021;
 const OUTCOME_UNKNOWN = -14002;
-const NOT_OWNED = -14006;
-const BUSY = -14007;
 const UNAVAILABLE = -14009;
 
 const outcomeOf = (call) =>
@@ -26,17 +24,17 @@ const outcomeOf = (call) =>
 
 for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
   /**
-   * Makes calls without awaiting them, of which the service refuses the first `op` twice. Resolves to their outcomes.
+   * Makes calls without awaiting them, of which the service refuses the first `op`, and by default one more. Resolves to their outcomes.
    * @param {number} gapMs between two calls: with 0, all have left before the refusal arrives
    */
-  const play = async ({ service, advance }, op, gapMs, calls) => {
+  const play = async ({ service, advance }, op, gapMs, calls, refusesAgain = true) => {
     service.refuseNext(op, code);
     const outcomes = [];
     for (const call of calls) {
       outcomes.push(outcomeOf(call()));
       if (gapMs) await advance(gapMs);
     }
-    service.refuseNext(op, code);
+    if (refusesAgain) service.refuseNext(op, code);
     await advance(20_000);
     return Promise.all(outcomes);
   };
@@ -61,6 +59,16 @@ for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
         locks.map(({ owner }) => owner),
         ["", "", ""],
       );
+    });
+
+    scenario("acquire_release_acquireOfALongerList_getsTheList", async (world) => {
+      const { lock } = world.alice;
+      const list = { channel: DOC.channel, lockNames: [DOC.lockName, "other"], create: true };
+      let grant;
+      const acquireList = async () => (grant = await lock.acquireLock(list));
+      const calls = [() => lock.acquireLock({ ...DOC, create: true }), () => lock.releaseLock(DOC), acquireList];
+      const outcomes = await play(world, "acquireLock", gapMs, calls, false);
+      assert.deepEqual([outcomes[2], grant?.signal.aborted], ["ok", false]);
     });
 
     scenario("acquire_release_acquire_leavesAValidGrant", async (world) => {
@@ -386,26 +394,6 @@ test(
     await world.time.advance(2000);
     await world.last.reply(world.last.expect("ping"));
     world.last.expect("removeLock");
-  }),
-);
-
-test(
-  "resentAcquire_waitsForAnEarlierReleaseThatCoversItsId",
-  inWorld(async (world) => {
-    const { lock } = await (await world.page()).loggedIn();
-    [lock.acquireLock(LOCK), lock.releaseLock(LOCK), lock.acquireLock(LOCK)].forEach(outcomeOf);
-    await turn();
-    const [first, release, second] = ["acquireLock", "releaseLock", "acquireLock"].map((op) => world.last.expect(op));
-    await world.last.refuse(first, RATE_LIMITED);
-    await world.last.refuse(release, NOT_OWNED);
-    await world.last.refuse(second, OUTCOME_UNKNOWN);
-    await world.time.advance(2000);
-    await world.last.refuse(world.last.expect("acquireLock"), BUSY);
-    const repeatedRelease = world.last.expect("releaseLock");
-    assert.ok(repeatedRelease.acquireId > second.id);
-    world.last.expectNothing();
-    await world.last.refuse(repeatedRelease, NOT_OWNED);
-    assert.equal(world.last.expect("acquireLock").id, second.id);
   }),
 );
 

@@ -9,8 +9,8 @@
  * | a release | is a removal, a revocation, a commit, or a refused release |
  * | a guarded write | is a removal, a revocation or a commit, or an acquire or release that is refused or waiting |
  * | a removal, a revocation or a commit | may still be refused |
+ * | an acquire of several locks | is a release, which could later free a part of its grant; or as in the next row |
  * | any other, and any repeat | is refused, or is waiting too |
- * | an acquire that is sent again with its id | also while it is a release or a cancellation whose `acquireId` covers that id |
  *
  * Admitting, moving or dropping a waiter counts as a revocation. The removal of a channel waits while any earlier request of the channel
  * may still be refused, and all later ones wait for its reply.
@@ -84,7 +84,7 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 const wasSent = (/** @type {Request} */ { sends }) => sends > 0;
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
 const isFreeing = (/** @type {Request} */ { op }) => FREEING.includes(op);
-export const hasAcquireId = (/** @type {Request} */ { fields }) => !!fields.acquireId;
+const isRelease = (/** @type {Request} */ { op }) => op === "releaseLock";
 export const isRemoval = (/** @type {{ op: string }} */ { op }) => op === "removeChannel";
 export const isStorageCall = (/** @type {{ op: string }} */ { op }) => op.endsWith("ChannelMetadata");
 const usesStorage = (/** @type {Request} */ request) =>
@@ -129,10 +129,6 @@ export function createLockOrder(transmit, sendPing, hurry) {
   /** The next request of this kind for each of its locks. @param {Request} request @param {Kind} kind */
   const nextAfter = (request, kind) =>
     queuesOf(request).flatMap((queue) => queue.find(kind, ({ serial }) => serial > request.serial) ?? []);
-
-  /** The earlier releases and cancellations that affect this acquire, because they have followed a new id. @param {Request} request */
-  const coverersOf = (request) =>
-    request.op === "acquireLock" ? before(request, hasAcquireId).filter(({ fields }) => (fields.acquireId ?? 0) >= request.id) : [];
 
   /** Call this after a change of a request's flags or `sends`. @param {Request} request */
   const reindex = (request) => queuesOf(request).forEach((queue) => queue.update(request));
@@ -186,9 +182,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
 
   /** The earlier requests for its locks for which this one has to wait. @param {Request} request @param {Place} place */
   const lockBlockersOf = (request, place) => {
-    // An acquire that has had no effect gets a new id instead.
-    const coverers = request.sends ? coverersOf(request) : [];
-    if (coverers.length) return coverers;
+    const releases = request.op === "acquireLock" && request.fields.lockNames ? firstBefore(request, isRelease) : [];
+    if (releases.length) return releases;
     const blocks = blockerTestOf(request, place);
     if (blocks !== isPostponed || request.isUrgent) return before(request, isAny).filter(blocks);
     // A batch has many such blockers, and none needs a ping or has to hurry. So the first stands for all.
@@ -224,8 +219,8 @@ export function createLockOrder(transmit, sendPing, hurry) {
   };
 
   return {
+    before,
     after,
-    coverersOf,
     firstBefore,
     nextAfter,
     reindex,

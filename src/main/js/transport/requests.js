@@ -27,7 +27,7 @@ import { deferred, ignore } from "../base/promises.js";
 import { bySerial, dequeue, enqueue } from "../base/queue.js";
 import { warnOnce } from "../base/warnings.js";
 import { createLastCalls } from "./last-calls.js";
-import { createLockOrder, hadNoEffect, hasAcquireId } from "./lock-order.js";
+import { createLockOrder, hadNoEffect } from "./lock-order.js";
 import { createPacing, continuesWork } from "./pacing.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { Queue } from "../base/queue.js" */
@@ -63,6 +63,8 @@ const ofOp = (op) => (kindsByOp[op] ??= (request) => request.op === op);
 const isSentAcquire = ({ op, sends, sentAt }) => op === "acquireLock" && (sends > 0 || sentAt !== undefined);
 /** @type {Kind} */
 const hasCaller = ({ isAbandoned }) => !isAbandoned;
+/** @type {Kind} */
+const hasAcquireId = ({ fields }) => fields.acquireId;
 
 /** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
@@ -215,6 +217,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     return request;
   };
 
+  /** Whether an earlier release or cancellation would affect this acquire, because it has followed a new id. @param {Request} request */
+  const isCoveredByEarlier = (request) =>
+    request.op === "acquireLock" && order.before(request, hasAcquireId).some(({ fields }) => (fields.acquireId ?? 0) >= request.id);
+
   /** The service counts `timeoutMs` from the arrival of an acquire, so a delayed one asks only for the rest. @param {Request} request */
   const shortenWait = (request) => {
     const { id, op, fields, waitEndsAt = Infinity } = request;
@@ -253,7 +259,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     }
     // A shard that has dropped replies takes every lower id for a resent request, and would never execute this one.
     const isOvertaken = request.id < highestSentId;
-    if (!sends && (isOvertaken || order.coverersOf(request).length)) renumber(request, nextId());
+    if (!sends && (isOvertaken || isCoveredByEarlier(request))) renumber(request, nextId());
     highestSentId = Math.max(highestSentId, request.id);
     if (!sends) shortenWait(request);
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
