@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
  * {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The log keeps some entries before the snapshot for followers that are slightly
  * behind, and accepts new entries while the snapshot is written.
  *
- * <p>A snapshot is also due when the shard's format has been raised, or when the log confirms the skip of a command that the last snapshot
- * includes. A snapshot that fails, or for which the disk is not ready, is tried again later: the log still has all its entries, so the
- * replica goes on.
+ * <p>A snapshot is also due when the shard's format has been raised. A snapshot that fails, or for which the disk is not ready, is tried
+ * again later: the log still has all its entries, so the replica goes on. So is one that includes a command whose skip the log confirms.
  *
  * <p>While the table has an unconfirmed skip, a snapshot is postponed. A replica that loads a snapshot cannot try the skipped command
  * itself, so one replica's failure would spread to the others. If commands keep throwing, the log would fill the heap, so the delay has a
- * limit.
+ * limit. A snapshot taken at that limit is replaced once the table is settled.
  *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
@@ -89,8 +88,11 @@ final class LogCompaction {
 
     void beforeCommand(Command command) {
         oldestFormat.onCommand(command, stateMachine.version());
-        isOwed |= command instanceof Command.SkipsConfirmed confirmed
+        boolean outdatesSnapshot = command instanceof Command.SkipsConfirmed confirmed
                 && confirmed.indexes().stream().anyMatch(index -> index <= snapshotCommandIndex);
+        if (outdatesSnapshot && !isWaitingForRetry) {
+            retryLater();
+        }
     }
 
     void onApplied(int entryBytes) {
@@ -188,7 +190,7 @@ final class LogCompaction {
     }
 
     private void countFromHere() {
-        isOwed = false;
+        isOwed = !stateMachine.isSettled();
         oldestFormat.onSnapshot(stateMachine.version());
         entriesSinceSnapshot = 0;
         bytesSinceSnapshot = 0;

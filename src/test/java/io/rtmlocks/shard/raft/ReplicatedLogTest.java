@@ -476,7 +476,7 @@ class ReplicatedLogTest {
     }
 
     @Test
-    void tableThatStaysUnsettled_getsEveryFourthSnapshot() {
+    void tableThatStaysUnsettled_getsEveryFourthSnapshot_andAnotherOnceItIsSettled() {
         settings = snapshotsEvery(SNAPSHOT_EVERY_ENTRIES);
         ReplicaNode leader = startAndElect();
         ReplicaNode follower = nodes.get(followerOf(leader));
@@ -487,11 +487,17 @@ class ReplicatedLogTest {
         }
 
         assertThat(follower.snapshotCount).isEqualTo(2);
+
+        follower.isSettled = true;
+        append(leader);
+        runFor(500);
+
+        assertThat(follower.snapshotCount).isEqualTo(3);
     }
 
     /** Otherwise a restart would bring back a command that the other replicas have skipped. */
     @Test
-    void confirmedSkip_replacesTheSnapshot_onlyIfThatIncludesTheCommand() {
+    void confirmedSkip_replacesTheSnapshotOnce_onlyIfThatIncludesTheCommand() {
         settings = snapshotsEvery(SNAPSHOT_EVERY_ENTRIES);
         ReplicaNode leader = startAndElect();
         append(leader);
@@ -502,11 +508,14 @@ class ReplicatedLogTest {
         append(leader);
 
         leader.log.append("", new Command.SkipsConfirmed(List.of(leader.table.lastIndex()), 0));
-        runFor(500);
+        runFor(6_000);
         assertThat(nodes.values()).allMatch(each -> each.snapshotCount == 1);
 
-        leader.log.append("", new Command.SkipsConfirmed(List.of(includedIndex), 0));
-        runFor(500);
+        for (int i = 0; i < 3; i++) {
+            leader.log.append("", new Command.SkipsConfirmed(List.of(includedIndex), 0));
+            runFor(100);
+        }
+        runFor(6_000);
         assertThat(nodes.values()).allMatch(each -> each.snapshotCount == 2);
     }
 
