@@ -23,7 +23,7 @@ public interface TableFetch {
     }
 
     /**
-     * Whether this replica and those that have refused because the same command threw on them are a majority of the members, and no copy is
+     * Whether this replica and those that have refused because the same command threw on them are a majority of the voters, and no copy is
      * arriving.
      */
     default boolean isRefusedByMajority() {

@@ -281,7 +281,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     @Override
     public TableFetch fetchTable(long indexMin, long unsettledIndex) {
-        return tableTransfer.fetch(indexMin, unsettledIndex, () -> log == null ? List.of() : log.peers());
+        return tableTransfer.fetch(
+                indexMin,
+                unsettledIndex,
+                () -> log == null ? List.of() : log.peers(),
+                peer -> log != null && log.membership().voters().contains(peer));
     }
 
     @Override

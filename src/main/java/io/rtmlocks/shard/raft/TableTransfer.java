@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,9 +88,16 @@ final class TableTransfer {
         this.snapshots = new SnapshotTask(ports.executor()::schedule, partBytes);
     }
 
-    /** @param sources the replicas to ask, which may change meanwhile */
-    TableFetch fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
-        fetch = new Fetch(indexMin, unsettledIndex, sources);
+    /**
+     * @param sources the replicas to ask, which may change meanwhile
+     * @param isVoter whether a source counts towards a majority
+     */
+    TableFetch fetch(
+            long indexMin,
+            long unsettledIndex,
+            Supplier<List<ReplicaEndpoint>> sources,
+            Predicate<ReplicaEndpoint> isVoter) {
+        fetch = new Fetch(indexMin, unsettledIndex, sources, isVoter);
         return fetch;
     }
 
@@ -167,6 +175,7 @@ final class TableTransfer {
         private final long indexMin;
         private final long unsettledIndex;
         private final Supplier<List<ReplicaEndpoint>> sources;
+        private final Predicate<ReplicaEndpoint> isVoter;
 
         /** The replicas that have refused, each with the unsettled index that it has named. */
         private final Map<ReplicaEndpoint, Long> refusing = new HashMap<>();
@@ -177,10 +186,15 @@ final class TableTransfer {
         private int unansweredRequests;
         private @Nullable Snapshot copy;
 
-        Fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
+        Fetch(
+                long indexMin,
+                long unsettledIndex,
+                Supplier<List<ReplicaEndpoint>> sources,
+                Predicate<ReplicaEndpoint> isVoter) {
             this.unsettledIndex = unsettledIndex;
             this.indexMin = indexMin;
             this.sources = sources;
+            this.isVoter = isVoter;
         }
 
         @Override
@@ -239,7 +253,8 @@ final class TableTransfer {
 
         @Override
         public boolean isRefusedByMajority() {
-            List<ReplicaEndpoint> others = sources.get();
+            List<ReplicaEndpoint> others =
+                    sources.get().stream().filter(isVoter).toList();
             long votes = others.stream()
                     .filter(each -> refusing.getOrDefault(each, -1L) == unsettledIndex)
                     .count();

@@ -197,6 +197,24 @@ class FailingCommandReplicasTest {
         assertOutcome(false);
     }
 
+    /** Without a disk, the follower returns as a learner. It dies again, and then neither votes nor answers. */
+    @Test
+    void throwsOnBothRunningVoters_whileALearnerIsDead_theNextLeaderServes() {
+        List<String> followers =
+                Simulation.NODES.stream().filter(node -> !node.equals(leader)).toList();
+        simulation.kill(followers.get(0));
+        simulation.start(followers.get(0));
+        simulation.millisUntil(() -> hasDisks || !simulation.group().learners().isEmpty());
+        simulation.kill(followers.get(0));
+        onThrow = () -> simulation.node(leader).log().transferLeadershipTo(List.of(followers.get(1)));
+
+        acquireThrowingOn(node -> true);
+        simulation.runFor(8_000);
+
+        assertThat(simulation.node(followers.get(1)).replica().isServing()).isTrue();
+        failures.check(simulation.counts());
+    }
+
     private void acquireThrowingOnOneFollowerEach(int first) {
         List<String> followers =
                 Simulation.NODES.stream().filter(node -> !node.equals(leader)).toList();
