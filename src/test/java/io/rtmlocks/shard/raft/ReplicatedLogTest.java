@@ -482,7 +482,7 @@ class ReplicatedLogTest {
         ReplicaNode follower = nodes.get(followerOf(leader));
         follower.isSettled = false;
 
-        while (leader.snapshotCount < 9) {
+        for (int i = 0; i < 8.5 * SNAPSHOT_EVERY_ENTRIES; i++) {
             append(leader);
         }
 
