@@ -83,6 +83,7 @@ class RestoredReplicaTest {
                 .answer("release", given -> "")
                 .answer("version", given -> FormatVersion.CURRENT)
                 .answer("forgottenReplies", given -> 0L)
+                .answer("isSettled", given -> true)
                 .as(ShardLog.ShardStateMachine.class);
         ReplicatedLog log = new ReplicatedLog(
                 0,
