@@ -173,6 +173,10 @@ final class EntryApplier {
                 })));
     }
 
+    void startOwedSnapshot() {
+        compaction.startIfOwed();
+    }
+
     private void install(LoadedTable loaded) {
         loadingIndex = 0;
         lastCommandIndex = loaded.snapshot().lastIndex();

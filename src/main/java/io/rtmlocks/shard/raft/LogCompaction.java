@@ -142,10 +142,15 @@ final class LogCompaction {
         isWaitingForRetry = true;
         timers.schedule(RETRY_MILLIS, () -> {
             isWaitingForRetry = false;
-            if (appliedIndex == raft.commitIndex() && appliedIndex > raft.snapshotIndex()) {
-                startIfDue(appliedIndex);
-            }
+            startIfOwed();
         });
+    }
+
+    /** Starts a snapshot that has been postponed, without waiting for the next entry. */
+    void startIfOwed() {
+        if (isOwed && appliedIndex == raft.commitIndex() && appliedIndex > raft.snapshotIndex()) {
+            startIfDue(appliedIndex);
+        }
     }
 
     private boolean isDue() {
@@ -155,7 +160,7 @@ final class LogCompaction {
         return hasGrown(UNSETTLED_LOG_FACTOR) && !stateMachine.lacksEarlierCommand();
     }
 
-    /** @param factor multiplies the thresholds of the settings */
+    /** @param factor multiplies the growth after which a snapshot is usually due */
     private boolean hasGrown(long factor) {
         long forgotten = stateMachine.forgottenReplies() - forgottenAtSnapshot;
         if (Math.max(entriesSinceSnapshot, forgotten) < factor * settings.snapshotEveryEntries()
@@ -165,7 +170,7 @@ final class LogCompaction {
         long freedBytes = bytesSinceSnapshot
                 + entriesSinceSnapshot * ENTRY_OVERHEAD_BYTES
                 + forgotten * SnapshotWriter.CACHED_REPLY_BYTES;
-        return SnapshotTask.isWorthwhile(freedBytes, snapshotBytes);
+        return SnapshotTask.isWorthwhile(freedBytes / factor, snapshotBytes);
     }
 
     private void replaceEntries(SnapshotEntry snapshot) {

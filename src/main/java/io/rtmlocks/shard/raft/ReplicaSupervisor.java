@@ -258,6 +258,9 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         if (log != null && storage != null && storage.takesCommands()) {
             log.mark().advance();
         }
+        if (log != null) {
+            log.onSettled();
+        }
     }
 
     /** Whether this replica votes, or did when it stopped. */

@@ -430,6 +430,11 @@ public final class ReplicatedLog {
                 : List.of();
     }
 
+    /** Called regularly while the table is settled. It may have become so through a copy, without a new entry. */
+    void onSettled() {
+        applier.startOwedSnapshot();
+    }
+
     AppliedMark mark() {
         return mark;
     }

@@ -120,7 +120,7 @@ class ReplicatedLogTest {
 
         @Override
         public void apply(long index, Moment moment, String gateway, Command command) {
-            table.apply(index, moment, new Command.Tick());
+            table.apply(index, moment, command instanceof Command.SessionOnline ? command : new Command.Tick());
             appliedCount++;
             moments.add(moment);
         }
@@ -485,14 +485,36 @@ class ReplicatedLogTest {
         for (int i = 0; i < 8.5 * SNAPSHOT_EVERY_ENTRIES; i++) {
             append(leader);
         }
-
+        runFor(500);
         assertThat(follower.snapshotCount).isEqualTo(2);
 
         follower.isSettled = true;
-        append(leader);
+        follower.log.onSettled();
         runFor(500);
+        follower.log.onSettled();
 
         assertThat(follower.snapshotCount).isEqualTo(3);
+    }
+
+    /** The size of such a table decides when its snapshot is due, not the settings. */
+    @Test
+    void largeTableThatStaysUnsettled_postponesItsSnapshotsToo() {
+        settings = snapshotsEvery(10);
+        ReplicaNode leader = startAndElect();
+        ReplicaNode follower = nodes.get(followerOf(leader));
+        for (int i = 0; i < 500; i++) {
+            leader.log.append("", new Command.SessionOnline("session-" + i, 1, "user-" + i, "gateway"));
+        }
+        while (follower.snapshotCount < 1) {
+            append(leader);
+        }
+        follower.isSettled = false;
+
+        while (leader.snapshotCount < 4) {
+            append(leader);
+        }
+
+        assertThat(follower.snapshotCount).isOne();
     }
 
     /** Otherwise a restart would bring back a command that the other replicas have skipped. */
