@@ -109,7 +109,7 @@ class LogIT {
     }
 
     /** Vert.x warns when loading classes keeps an event loop busy for 2 s. From 5 s on, the text format adds a stack trace. */
-    private static boolean isAboutASlowMachine(String line) {
+    static boolean isAboutASlowMachine(String line) {
         return line.contains("BlockedThreadChecker") || line.startsWith("  | ");
     }
 }

@@ -96,7 +96,10 @@ class NodeProcessIT {
         assertThat(node.inputReader(StandardCharsets.UTF_8).lines())
                 .as("standard output after ready")
                 .isEmpty();
-        assertThat(Files.readString(logFile())).contains("drained").doesNotContain("WARN", "ERROR", "\tat ");
+        List<String> log = Files.readAllLines(logFile()).stream()
+                .filter(line -> !LogIT.isAboutASlowMachine(line))
+                .toList();
+        assertThat(String.join("\n", log)).contains("drained").doesNotContain("WARN", "ERROR", "\tat ");
         assertThat(temporaryFiles()).isEmpty();
     }
 
