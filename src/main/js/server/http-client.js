@@ -6,6 +6,7 @@
  */
 import { TIMER_MS_MAX, backoffMs } from "../base/backoff.js";
 import { FAILED, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, isRetryable } from "../base/errors.js";
+import { OWN_CONNECTION } from "../base/own-connection.js";
 import { tryTo } from "../base/storage.js";
 import { nodeUrlsOf, requireInteger } from "./arguments.js";
 /** @import { Json } from "../base/internal.js" */
@@ -96,7 +97,8 @@ async function attempt(node, request, getToken, signal) {
   if (body) headers.set("Content-Type", "application/json");
   try {
     // Some frameworks cache `fetch`, and a redirect can turn the request into a GET.
-    const response = await fetch(node + target, { method, headers, body, signal, cache: "no-store", redirect: "manual" });
+    const options = { ...OWN_CONNECTION, method, headers, body, signal };
+    const response = await fetch(node + target, { ...options, cache: "no-store", redirect: "manual" });
     return outcomeOf(request, response, await response.text());
   } catch (cause) {
     return { kind: "NO_ANSWER", cause };
