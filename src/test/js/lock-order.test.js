@@ -368,6 +368,20 @@ test(
 );
 
 test(
+  "releasesBehindAHeldBackWrite_doNotOvertakeTheAcquiresBetweenThem",
+  inWorld(async (world) => {
+    const { lock, storage } = await (await world.page()).loggedIn();
+    outcomeOf(lock.commitLock(LOCK));
+    outcomeOf(storage.setChannelMetadata({ ...LOCK, data: textOf("text") }));
+    const ops = ["releaseLock", "acquireLock", "releaseLock", "acquireLock", "releaseLock"];
+    for (const op of ops) outcomeOf(lock[op](LOCK));
+    await turn();
+    await world.last.reply(world.last.expect("commitLock"));
+    for (const op of ["setChannelMetadata", ...ops]) world.last.expect(op);
+  }),
+);
+
+test(
   "pageThatIsLeft_sendsItsHeldBackCalls",
   inWorld(async (world) => {
     const page = await world.page();

@@ -149,9 +149,10 @@ export function createLockOrder(transmit, sendPing, hurry) {
 
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
-    const next = new Set(nextAfter(request, isHeldBack));
     const followers = places.get(request)?.followers;
-    for (const each of [...next, ...(followers ?? [])]) resume(each);
+    // A release would overtake the requests for its lock that are still held back, so they try first.
+    const inTurn = [...(followers ?? [])].flatMap((each) => (isRelease(each) ? [...before(each, isHeldBack), each] : each));
+    for (const each of new Set([...nextAfter(request, isHeldBack), ...inTurn])) resume(each);
     followers?.clear();
   };
 
