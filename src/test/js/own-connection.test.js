@@ -2,8 +2,11 @@
 /** In Node.js, the SDK's requests use the app's dispatcher, and stay off HTTP/2. FailoverIT shows why, with real proxies. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { test } from "node:test";
+import { runInNewContext } from "node:vm";
+import { ownConnection } from "../../main/js/base/own-connection.js";
 import { createBackend } from "../../main/js/server.js";
 import { createHttpSocket } from "../../main/js/transport/http-socket.js";
 
@@ -27,3 +30,19 @@ for (const [name, send] of Object.entries(SENDERS))
 
     assert.equal(dispatch.mock.calls[0].arguments[0].allowH2, false);
   });
+
+test("fetchOfTheApp_keepsItsDispatcher", (context) => {
+  const nodeFetch = fetch;
+  context.after(() => (globalThis.fetch = nodeFetch));
+  assert.ok(ownConnection().dispatcher);
+
+  globalThis.fetch = (url, options) => nodeFetch(url, { dispatcher: {}, ...options });
+
+  assert.deepEqual(ownConnection(), {});
+});
+
+test("sandboxWithoutTheDefaultDispatcher_getsNoOptions", () => {
+  const source = readFileSync(new URL("../../main/js/base/own-connection.js", import.meta.url), "utf8").replace("export ", "");
+
+  assert.equal(runInNewContext(`${source} ownConnection().dispatcher`, { fetch, process }), undefined);
+});

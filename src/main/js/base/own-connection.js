@@ -21,5 +21,8 @@ const dispatcher = {
 
 const undiciVersion = parseInt(/** @type {Runtime} */ (globalThis).process?.versions?.undici ?? "");
 
+/** An app may have replaced `fetch`, or wrapped it to pass a dispatcher of its own. And the sandbox of Jest hides the default one. */
+const usesDefaultDispatcher = () => `${fetch}`.includes("internal/deps/undici") && DISPATCHER in globalThis;
+
 /** Options for `fetch`. Browsers need none, because they check their connections themselves. */
-export const OWN_CONNECTION = undiciVersion >= UNDICI_WITH_HTTP2 ? { dispatcher } : {};
+export const ownConnection = () => (undiciVersion >= UNDICI_WITH_HTTP2 && usesDefaultDispatcher() ? { dispatcher } : {});

@@ -6,7 +6,7 @@
  */
 import { TIMER_MS_MAX, backoffMs } from "../base/backoff.js";
 import { FAILED, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, UNAVAILABLE, UNDECIDED, isRetryable } from "../base/errors.js";
-import { OWN_CONNECTION } from "../base/own-connection.js";
+import { ownConnection } from "../base/own-connection.js";
 import { tryTo } from "../base/storage.js";
 import { nodeUrlsOf, requireInteger } from "./arguments.js";
 /** @import { Json } from "../base/internal.js" */
@@ -97,7 +97,7 @@ async function attempt(node, request, getToken, signal) {
   if (body) headers.set("Content-Type", "application/json");
   try {
     // Some frameworks cache `fetch`, and a redirect can turn the request into a GET.
-    const options = { ...OWN_CONNECTION, method, headers, body, signal };
+    const options = { ...ownConnection(), method, headers, body, signal };
     const response = await fetch(node + target, { ...options, cache: "no-store", redirect: "manual" });
     return outcomeOf(request, response, await response.text());
   } catch (cause) {
