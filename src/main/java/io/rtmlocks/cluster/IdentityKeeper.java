@@ -164,10 +164,13 @@ public final class IdentityKeeper {
         }
     }
 
+    /** Grants end first, because the node's replicas stop only later, and the successor has to learn the time of the last grant. */
     synchronized void replace(Replacement cause) {
         if (identity.replacement() == null) {
             LogEvent.CLUSTER_REPLACED.log(LOG, "node", cause.node());
-            change(identity.replacedAt(utcMillis(), cause));
+            shared.setGrantsPaused(true);
+            ClusterIdentity last = shared.takeNewLeader() ? identity.servingUntil(utcMillis()) : identity;
+            change(last.replacedAt(utcMillis(), cause));
         }
     }
 
@@ -178,7 +181,7 @@ public final class IdentityKeeper {
      */
     public synchronized void onTick(boolean hasLeader) {
         ClusterIdentity next = countedDown();
-        boolean serves = hasLeader && identity.replacement() == null;
+        boolean serves = (shared.takeNewLeader() || hasLeader) && identity.replacement() == null;
         // Only nodes of a cluster meet others, and have to say when they last served.
         if (serves && !config.cluster().isSingleNode() && utcMillis() >= next.servedUtcMillis()) {
             next = next.servingUntil(utcMillis() + STEP_MILLIS);
@@ -239,6 +242,6 @@ public final class IdentityKeeper {
         if (isPaused && !shared.areGrantsPaused()) {
             LogEvent.GRANTS_HELD.log(LOG, "forMs", pauseLeftMillis());
         }
-        shared.setGrantsPaused(isPaused);
+        shared.setGrantsPaused(isPaused || next.replacement() != null);
     }
 }

@@ -288,6 +288,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         @Override
         public void onSettledLeader(int term) {
             meters.onLeadershipGained();
+            bus.shared().onNewLeader();
             leader = new ShardLeader(
                     shard, term, table(), history, log, bus, clock, webhooks, context, replicaTable::runInTerm);
             leader.start();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.Tags;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -23,10 +24,21 @@ class ClusterLifeSimulationTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void anyHistoryInAnyOrder_oneClusterGrants_andNoDataIsLost() {
         Set<ClusterLifeSimulation.Event> events = EnumSet.noneOf(ClusterLifeSimulation.Event.class);
-        SEEDS.forEach(seed ->
-                events.addAll(new ClusterLifeSimulation(new Random(new SplittableRandom(seed).nextLong())).run()));
+        SEEDS.forEach(seed -> events.addAll(simulate(seed)));
         if (Seeds.REACH_RARE_CASES) {
             assertThat(events).contains(ClusterLifeSimulation.Event.values());
         }
+    }
+
+    /** In this history, an old node returns during the pause of a restored one, and grants a lease in the moment before they meet. */
+    @Test
+    void oldNodeGrantsRightAfterItsStart_theLeaseHasOneOwner() {
+        List<ClusterLifeSimulation.Event> events = simulate(7_314_612);
+
+        assertThat(events).startsWith(ClusterLifeSimulation.Event.RESTORED);
+    }
+
+    private static List<ClusterLifeSimulation.Event> simulate(long seed) {
+        return new ClusterLifeSimulation(new Random(new SplittableRandom(seed).nextLong())).run();
     }
 }
