@@ -6,7 +6,6 @@ import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.memory.StateBudget;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ public final class SharedNodeState {
 
     private final Map<Integer, String> bootstrapIds = new ConcurrentHashMap<>();
     private final AtomicInteger usedVersion = new AtomicInteger();
-    private final AtomicBoolean hasNewLeader = new AtomicBoolean();
+    private volatile Runnable newLeaderHandler = () -> {};
     private volatile boolean areGrantsPaused;
     private volatile @Nullable TableLimits limits;
     private volatile StateBudget stateBudget = new StateBudget(0, 0);
@@ -44,14 +43,13 @@ public final class SharedNodeState {
         return areGrantsPaused;
     }
 
-    /** Records that a shard on this node is about to serve as the leader. The node's reports show that only later. */
-    public void onNewLeader() {
-        hasNewLeader.set(true);
+    /** Sets what runs on a shard's context before the shard serves as the leader. The node's reports show a new leader only later. */
+    public void setNewLeaderHandler(Runnable handler) {
+        newLeaderHandler = handler;
     }
 
-    /** Whether {@link #onNewLeader} was called since the last call of this method. */
-    public boolean takeNewLeader() {
-        return hasNewLeader.getAndSet(false);
+    public void onNewLeader() {
+        newLeaderHandler.run();
     }
 
     /** Sets the limits with which this node is configured. */

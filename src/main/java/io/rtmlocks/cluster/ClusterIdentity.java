@@ -70,7 +70,7 @@ public record ClusterIdentity(
         return new ClusterIdentity(id, true, pause, utcMillis, replacement);
     }
 
-    ClusterIdentity replacedAt(long utcMillis, Replacement cause) {
-        return new ClusterIdentity(id, hasHadQuorum, pause, Math.min(servedUtcMillis, utcMillis), cause);
+    ClusterIdentity replaced(long stoppedUtcMillis, Replacement cause) {
+        return new ClusterIdentity(id, hasHadQuorum, pause, Math.min(servedUtcMillis, stoppedUtcMillis), cause);
     }
 }

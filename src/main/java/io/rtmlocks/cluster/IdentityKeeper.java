@@ -41,6 +41,9 @@ public final class IdentityKeeper {
     /** Times are stored rounded up to this step, so that they cause a write only this often. */
     private static final long STEP_MILLIS = 10_000;
 
+    /** How long a node may go on serving after a tick, or after it was replaced: its replicas learn of that only at their next update. */
+    private static final long AFTERMATH_MILLIS = 2_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(IdentityKeeper.class);
 
     /** The identity in a data folder. Called on any thread, and never blocks. */
@@ -80,6 +83,7 @@ public final class IdentityKeeper {
         saved = identity.withPause(identity.pause().roundedUp(STEP_MILLIS));
         countedMillis = clocks.monotonicMillis();
         change(identity);
+        shared.setNewLeaderHandler(() -> onTick(true));
     }
 
     public synchronized ClusterIdentity identity() {
@@ -164,26 +168,24 @@ public final class IdentityKeeper {
         }
     }
 
-    /** Grants end first, because the node's replicas stop only later, and the successor has to learn the time of the last grant. */
+    /** New acquires are refused at once. Renewals and promotions go on until the node's replicas have stopped. */
     synchronized void replace(Replacement cause) {
         if (identity.replacement() == null) {
             LogEvent.CLUSTER_REPLACED.log(LOG, "node", cause.node());
-            shared.setGrantsPaused(true);
-            ClusterIdentity last = shared.takeNewLeader() ? identity.servingUntil(utcMillis()) : identity;
-            change(last.replacedAt(utcMillis(), cause));
+            change(identity.replaced(utcMillis() + AFTERMATH_MILLIS, cause));
         }
     }
 
     /**
-     * Lets time pass. Call it at least once a second.
+     * Lets time pass. Call it at least once a second, and before a new leader serves.
      *
      * @param hasLeader whether any shard of this node's cluster has a leader
      */
     public synchronized void onTick(boolean hasLeader) {
         ClusterIdentity next = countedDown();
-        boolean serves = (shared.takeNewLeader() || hasLeader) && identity.replacement() == null;
+        boolean serves = hasLeader && identity.replacement() == null;
         // Only nodes of a cluster meet others, and have to say when they last served.
-        if (serves && !config.cluster().isSingleNode() && utcMillis() >= next.servedUtcMillis()) {
+        if (serves && !config.cluster().isSingleNode() && utcMillis() + AFTERMATH_MILLIS >= next.servedUtcMillis()) {
             next = next.servingUntil(utcMillis() + STEP_MILLIS);
         }
         change(next);

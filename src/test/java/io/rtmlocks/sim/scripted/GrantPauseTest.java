@@ -7,6 +7,7 @@ import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Status;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -142,6 +143,43 @@ class GrantPauseTest {
 
         bob.callLock("acquireLock", "l");
         assertThat(secondsUntilGranted(3)).isBetween(PAUSE - 2, PAUSE + 2);
+    }
+
+    @Test
+    void replacedNodesLeadForAnotherMoment_thePauseCountsFromItsEnd() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        secondsUntilGranted(3);
+
+        machines.meet();
+        machines.await("the end of the old leaders", () -> OLD.stream().noneMatch(machines::leads));
+
+        assertThat(secondsUntilGranted(3)).isBetween(PAUSE, PAUSE + 3);
+    }
+
+    @Test
+    void oldNodesDieRightAfterTheirFirstGrant_thePauseStartsAgainWhenTheyReturn() {
+        restore(Purpose.REPLACE);
+        machines.stop(OLD);
+        startRestored();
+        secondsUntilGranted(3);
+        machines.runFor(PAUSE * 1_000);
+        machines.start(OLD);
+        Future<JsonObject> lease = machines.startLease(0, 0, "brief-door", Machines.PAUSE_SECONDS);
+        while (!lease.isComplete() || lease.result().getInteger("httpStatus") != Machines.CREATED) {
+            lease = lease.isComplete() ? machines.startLease(0, 0, "brief-door", Machines.PAUSE_SECONDS) : lease;
+            machines.cluster.runFor(5);
+        }
+        machines.stop(OLD);
+
+        machines.meet();
+        for (int machine : OLD) {
+            machines.start(List.of(machine));
+            machines.awaitCondition(List.of(machine), Condition.REPLACED);
+            machines.stop(List.of(machine));
+        }
+
+        assertThat(machines.grants(3)).isFalse();
     }
 
     @Test
