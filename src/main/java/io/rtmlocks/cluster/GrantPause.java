@@ -7,7 +7,7 @@ import io.rtmlocks.lock.version.Since;
  * The time for which a cluster grants no locks, because clients may still rely on grants that it does not know. Each node counts the time
  * down on its own clock, and {@link #merge} makes the nodes agree.
  *
- * @param startedUtcMillis when the pause last started, or when an operator ended it; 0 if it has not started
+ * @param startedUtcMillis when the pause last started, or just after an operator ended it; 0 if it has not started
  */
 @Since(22)
 public record GrantPause(long startedUtcMillis, long leftMillis) {

@@ -38,10 +38,10 @@ public final class IdentityKeeper {
     /** How long an operator's {@link InitRequest} lasts unless it is repeated, so that a command that has failed begins nothing later. */
     public static final long REQUEST_MILLIS = 400;
 
-    /** Times are stored rounded up to this step, so that they cause a write only this often. */
+    /** Times are stored rounded up to this step, so that they seldom cause a write. */
     private static final long STEP_MILLIS = 10_000;
 
-    /** How long a node may go on serving after a tick, or after it was replaced: its replicas learn of that only at their next update. */
+    /** How long a node may go on serving until its next tick is on the disk, or until its replicas learn that it was replaced. */
     private static final long AFTERMATH_MILLIS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(IdentityKeeper.class);
@@ -164,7 +164,7 @@ public final class IdentityKeeper {
         boolean mayHaveOwners = servedUtcMillis > identity.pause().startedUtcMillis()
                 && utcMillis() - servedUtcMillis < pauseLengthMillis();
         if (mayHaveOwners && identity.replaces(other)) {
-            startPause(pauseLengthMillis());
+            startPause(utcMillis(), pauseLengthMillis());
         }
     }
 
@@ -190,7 +190,7 @@ public final class IdentityKeeper {
         }
         change(next);
         if (serves && identity.pause().isPending()) {
-            startPause(pauseLengthMillis());
+            startPause(utcMillis(), pauseLengthMillis());
         }
     }
 
@@ -208,16 +208,16 @@ public final class IdentityKeeper {
                 : identity.pause().leftMillis();
     }
 
-    /** Ends the pause in the whole cluster. */
+    /** Ends the pause in the whole cluster. Nodes that have been replaced by now do not start it again. */
     public synchronized void endPause() {
         if (pauseLeftMillis() > 0) {
-            startPause(0);
+            startPause(utcMillis() + AFTERMATH_MILLIS, 0);
         }
     }
 
-    private void startPause(long lengthMillis) {
+    private void startPause(long startUtcMillis, long lengthMillis) {
         countedMillis = clocks.monotonicMillis();
-        change(identity.withPause(identity.pause().restarted(utcMillis(), lengthMillis)));
+        change(identity.withPause(identity.pause().restarted(startUtcMillis, lengthMillis)));
     }
 
     private long pauseLengthMillis() {

@@ -158,6 +158,19 @@ class GrantPauseTest {
     }
 
     @Test
+    void operatorEndsThePauseRightAfterTheMeeting_itDoesNotStartAgain() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        machines.meet();
+        machines.awaitCondition(OLD, Condition.REPLACED);
+
+        machines.cluster.resultOf(machines.cluster.startAdminCall(5, "resume-grants", new JsonObject()));
+        machines.runFor(5_000);
+
+        assertThat(RESTORED).allMatch(machines::grants);
+    }
+
+    @Test
     void oldNodesDieRightAfterTheirFirstGrant_thePauseStartsAgainWhenTheyReturn() {
         restore(Purpose.REPLACE);
         machines.stop(OLD);
