@@ -20,9 +20,8 @@ export type Name = string | number | bigint | { toJSON(): string | number };
  * A call checks its arguments by the service's rules. A bad argument gives the error that the service would send, and has no effect.
  * For example, an invalid `releaseLock` leaves you with the lock.
  *
- * An option that is `undefined` or `null` has its default. That includes the *guards* of a write, the options that make it conditional, so
- * a write whose `lockName` is unset checks no lock. The exceptions are `data` and `ticket`: `null` is refused for them, and `undefined`
- * counts as left out but logs a warning.
+ * An option that is `undefined` or `null` has its default, unless it is `data`, or a *guard* that says whose lock a write, commit, removal
+ * or revocation needs: `lockName`, `fencingToken`, `ticket` or `owner`. Such a call is refused with -10014, so leave the option out.
  *
  * An unknown option is ignored, with one warning in the console. There is no warning for the extra fields that come from spreading a grant,
  * a reply or the options of another call. If ignoring an unknown option could lose data, the call is refused with -10014 instead. That is
@@ -983,6 +982,8 @@ export type LockLostCause =
   | "UNCERTAIN"
   /** The client has received a newer grant for the same lock. */
   | "REPLACED"
+  /** The grant had ended before the acquire could return it, for example through a `releaseLock` right behind the acquire. */
+  | "LOST"
   | (string & {});
 
 /**
@@ -1862,9 +1863,9 @@ export default class RTM {
   login(options?: Loose<{ token?: string }>): Promise<LoginReply>;
 
   /**
-   * Ends the session, which releases its locks. Handles with unsaved edits save them first. Then pending acquires fail, and their waits
-   * are cancelled at once. Your other pending calls get two seconds, in which throttled ones are retried, so await a batch that exceeds
-   * the rate limit. The promise always resolves, at most two seconds after that. Later calls are refused with -10002 until you call
+   * Ends the session, which releases its locks. Handles with unsaved edits save them first. Then pending acquires fail with -14002, and
+   * their waits are cancelled at once. Your other pending calls get two seconds, in which throttled ones are retried, so await a batch that
+   * exceeds the rate limit. The promise always resolves, at most two seconds after that. Later calls are refused with -10002 until you call
    * `login`, or a method that logs in by itself, such as `keepLock`.
    *
    * If the network is silent, a Node.js process can end three seconds later. The exception is Node's built-in `WebSocket`, which cannot be
