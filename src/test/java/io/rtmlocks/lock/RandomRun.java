@@ -142,6 +142,9 @@ final class RandomRun {
                 config.sessions().stream().map(config::userOf).distinct(),
                 table.ledger::bytesOf);
         oracle.measureCalls(table.callRecords().bytes(), table.callRecords().bytesByUser());
+        if (checks.contains(Check.ORACLE) && step.command() instanceof Command.ClientRequest) {
+            forgetCalls(step.moment().monotonicMillis());
+        }
         long forgottenBefore = table.sessions.replies.forgottenReplies();
         List<Effect> effects = apply(table, step);
         List<Effect> filteredEffects = effectFilter.apply(effects);
@@ -156,12 +159,17 @@ final class RandomRun {
             if (table.sessions.replies.forgottenReplies() > forgottenBefore) {
                 table.sessions.all().forEach(session -> oracle.keepOnly(session.id, session.replyCache.entries()));
             }
-            oracle.keepOnlyCalls(id -> table.callRecords().get(id, table.lastMonotonicMillis) != null);
+            forgetCalls(table.lastMonotonicMillis);
         }
         if (checks.contains(Check.RESTORED_TABLE)) {
             expectSame("a table from a snapshot", apply(restored, step), effects);
         }
         return filteredEffects;
+    }
+
+    /** A record that is kept only briefly can also expire between two commands. */
+    private void forgetCalls(long nowMillis) {
+        oracle.keepOnlyCalls(nowMillis, id -> table.callRecords().get(id, nowMillis) != null);
     }
 
     /** A restored table has counted everything from the beginning. */

@@ -191,9 +191,9 @@ final class CallRules {
     }
 
     /** Drops the calls that the table has forgotten, which must be past their promised time. */
-    void keepOnlyCalls(Predicate<String> isKept) {
+    void keepOnlyCalls(long nowMillis, Predicate<String> isKept) {
         for (ModelCall call : model.finishedCalls) {
-            if (!isKept.test(call.id()) && model.moment.monotonicMillis() - call.madeMillis() < call.promisedMillis()) {
+            if (!isKept.test(call.id()) && nowMillis - call.madeMillis() < call.promisedMillis()) {
                 throw new IllegalStateException(call + " is forgotten too early");
             }
         }

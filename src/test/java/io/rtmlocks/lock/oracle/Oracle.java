@@ -243,8 +243,8 @@ public final class Oracle implements CommandVisitor {
     }
 
     /** See {@link CallRules#keepOnlyCalls}. */
-    public void keepOnlyCalls(Predicate<String> isKept) {
-        calls.keepOnlyCalls(isKept);
+    public void keepOnlyCalls(long nowMillis, Predicate<String> isKept) {
+        calls.keepOnlyCalls(nowMillis, isKept);
     }
 
     // What is compared with the table between commands
