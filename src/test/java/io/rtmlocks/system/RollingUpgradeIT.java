@@ -125,7 +125,10 @@ class RollingUpgradeIT {
         client.callSuccessfully("unsubscribe", "channel", channel);
     }
 
-    /** The requests of the admin page at an upgraded node. The channels are in shards that nodes of either release may lead. */
+    /**
+     * The requests of the admin page at an upgraded node. The channels are in shards that nodes of either release may lead, and whose
+     * leadership may be moving back to that node.
+     */
     private static void administer(ProcessCluster cluster, int node) {
         AdminClient operator = new AdminClient(
                 cluster.managementPort(node), "Authorization", "Bearer " + TestSettings.MANAGEMENT_TOKEN);
@@ -136,12 +139,13 @@ class RollingUpgradeIT {
             String channel = "administered" + node + "-" + i;
             String lock = "locks/MESSAGE/" + channel + "/l";
             long token = acquire(owner, channel);
-            assertThat(operator.get("locks?find=" + channel).getJsonArray("locks"))
-                    .isNotEmpty();
-            operator.post(lock + "/revoke", JsonObject.of("fencingToken", token));
-            operator.post(lock + "/remove", JsonObject.of("maxFencingToken", acquire(owner, channel)));
+            JsonObject found = await().atMost(30, TimeUnit.SECONDS)
+                    .until(() -> operator.get("locks?find=" + channel), reply -> reply.getBoolean("complete"));
+            assertThat(found.getJsonArray("locks")).isNotEmpty();
+            operator.postUntilAvailable(lock + "/revoke", JsonObject.of("fencingToken", token));
+            operator.postUntilAvailable(lock + "/remove", JsonObject.of("maxFencingToken", acquire(owner, channel)));
         }
-        assertThat(operator.post("users/owner" + node + "/sign-out", new JsonObject())
+        assertThat(operator.postUntilAvailable("users/owner" + node + "/sign-out", new JsonObject())
                         .getBoolean("known"))
                 .isTrue();
     }

@@ -2,6 +2,7 @@
 package io.rtmlocks.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.harness.OpenApi;
 import io.vertx.core.http.HttpMethod;
@@ -51,6 +52,16 @@ public final class AdminClient {
 
     public JsonObject post(String path, JsonObject body) {
         return bodyOfSuccess(send("POST", path, body.encode(), "Content-Type", "application/json"));
+    }
+
+    /** Repeats the request while it gets 503, with which a node says that a shard has no leader and that nothing was changed. */
+    public JsonObject postUntilAvailable(String path, JsonObject body) {
+        return bodyOfSuccess(await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(30))
+                .until(
+                        () -> send("POST", path, body.encode(), "Content-Type", "application/json"),
+                        reply -> reply.status() != 503));
     }
 
     private static JsonObject bodyOfSuccess(Reply reply) {
