@@ -140,7 +140,9 @@ class RollingUpgradeIT {
             String lock = "locks/MESSAGE/" + channel + "/l";
             long token = acquire(owner, channel);
             JsonObject found = await().atMost(30, TimeUnit.SECONDS)
-                    .until(() -> operator.get("locks?find=" + channel), reply -> reply.getInteger("shardsWithoutLeader") == 0);
+                    .until(
+                            () -> operator.get("locks?find=" + channel),
+                            reply -> reply.getInteger("shardsWithoutLeader") == 0);
             assertThat(found.getJsonArray("locks")).isNotEmpty();
             operator.postUntilAvailable(lock + "/revoke", JsonObject.of("fencingToken", token));
             operator.postUntilAvailable(lock + "/remove", JsonObject.of("maxFencingToken", acquire(owner, channel)));
