@@ -36,8 +36,6 @@
     <spring.boot.version>4.2.1</spring.boot.version>
     <spring.integration.version>7.2.1</spring.integration.version>
     <shedlock.version>7.13.0</shedlock.version>
-    <!-- The mouse of 1.64 to 1.66.1 gets no pointer capture in Chromium, which HookExamplesTest needs. -->
-    <playwright.version>1.62.0</playwright.version>
     <surefire.version>3.7.0</surefire.version>
 
     <!-- The profiles change these. Only -Pall analyzes the code, because those tools break with each new JDK.
@@ -52,7 +50,6 @@
     <javadoc.phase>install</javadoc.phase>
     <archive.phase>none</archive.phase>
     <sbom.phase>none</sbom.phase>
-    <fixtures.phase>none</fixtures.phase>
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>4</test.jvm.count>
@@ -70,9 +67,9 @@
     <test.jvm.linux/>
     <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
-    <test.charset>UTF-8</test.charset>
     <test.reports>${project.build.directory}</test.reports>
-    <test.jvm.arguments>-XX:ActiveProcessorCount=${test.jvm.cores} ${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset}</test.jvm.arguments>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <test.jvm.arguments>-XX:ActiveProcessorCount=${test.jvm.cores} ${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Drtm.size=${rtm.size}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
@@ -85,18 +82,9 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.micrometer</groupId>
-        <artifactId>micrometer-bom</artifactId>
-        <version>${micrometer.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <dependency>
         <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-bom</artifactId>
+        <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
       </dependency>
       <!-- Netty stays on the minor version that Vert.x is built with. -->
       <dependency>
@@ -195,6 +183,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
       <!-- Metrics are served as text, with fixed buckets: no Protocol Buffers, percentiles or observations. -->
       <exclusions>
         <exclusion>
@@ -358,17 +347,11 @@
             </configuration>
           </execution>
           <execution>
-            <id>before-jars</id>
+            <id>jars-for-apps</id>
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
             <configuration>
-              <target>
-                <ant antfile="src/build/tasks.xml" inheritRefs="true">
-                  <target name="before-jars"/>
-                  <target name="testing-jar"/>
-                  <target name="embedded-jar"/>
-                </ant>
-              </target>
+              <target><ant antfile="src/build/tasks.xml" target="jars-for-apps" inheritRefs="true"/></target>
             </configuration>
           </execution>
           <!-- After the bill of materials has been written, and before it is put into the jar. -->
@@ -433,6 +416,7 @@
               <compileSourceRoots>
                 <root>${project.basedir}/src/test/java</root>
                 <root>${project.basedir}/src/test/integrations</root>
+                <root>${project.basedir}/src/bench/java</root>
               </compileSourceRoots>
               <compilerArgs combine.children="append">
                 <arg>-Xlint:-try</arg>
@@ -450,25 +434,13 @@
         <version>3.11</version>
         <configuration>
           <bundledSignatures>jdk-unsafe</bundledSignatures>
-          <signatures>
-            @defaultMessage Depends on the settings of the machine
-            java.lang.Process#inputReader()
-            java.lang.Process#errorReader()
-            java.lang.Process#outputWriter()
-            java.nio.charset.Charset#defaultCharset()
-            java.time.Clock#systemDefaultZone()
-            java.time.ZoneId#systemDefault()
-            java.util.Locale#getDefault(**)
-            java.util.TimeZone#getDefault()
-          </signatures>
+          <signaturesFiles>src/build/linters/forbidden-apis.txt</signaturesFiles>
           <suppressAnnotations>**.LogLines$InLocalTime</suppressAnnotations>
         </configuration>
         <executions>
           <execution>
             <phase>process-classes</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
+            <goals><goal>check</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -483,9 +455,7 @@
           <!-- The classes that wait for browsers and commands start early, so that no core idles at the end. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
-          <systemPropertyVariables><rtm.size>${rtm.size}</rtm.size></systemPropertyVariables>
           <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
         </configuration>
       </plugin>
@@ -499,18 +469,13 @@
           <!-- Not the shaded jar, which would put every dependency on the class path twice. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
           <argLine>${test.jvm.arguments} -Drtm.test.fork=${surefire.forkNumber}</argLine>
-          <systemPropertyVariables><rtm.size>${rtm.size}</rtm.size></systemPropertyVariables>
           <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
           <summaryFile>${test.reports}/failsafe-reports/failsafe-summary.xml</summaryFile>
-          <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <forkedProcessTimeoutInSeconds>${test.jvm.timeoutSeconds}</forkedProcessTimeoutInSeconds>
         </configuration>
         <executions>
           <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
+            <goals><goal>integration-test</goal><goal>verify</goal></goals>
           </execution>
         </executions>
       </plugin>
@@ -535,12 +500,16 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
-        <!-- For `mvn dependency:build-classpath`, which the benchmarks need. -->
         <configuration>
+          <!-- Each library's files get a folder of their own, because many of them have the same name. -->
+          <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+          <stripVersion>true</stripVersion>
+          <stripType>true</stripType>
+          <overWriteReleases>true</overWriteReleases>
+          <!-- For `mvn dependency:build-classpath`, which the benchmarks need. -->
           <outputFile>${project.build.directory}/test-classpath.txt</outputFile>
         </configuration>
         <executions>
-          <!-- Each library's own licence files get a folder in the jar, because many of them have the same name. -->
           <execution>
             <id>licences</id>
             <phase>prepare-package</phase>
@@ -549,14 +518,10 @@
               <includeScope>runtime</includeScope>
               <includes>*LICENSE*,THIRD-PARTY*,META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/licenses</outputDirectory>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <stripVersion>true</stripVersion>
-              <stripType>true</stripType>
-              <overWriteReleases>true</overWriteReleases>
               <fileMappers><mapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/></fileMappers>
             </configuration>
           </execution>
-          <!-- Scanners find libraries by these files. Each jar's get a folder too, because Hazelcast embeds another version of Jackson. -->
+          <!-- Scanners find libraries by these files. -->
           <execution>
             <id>library-versions</id>
             <phase>prepare-package</phase>
@@ -566,10 +531,6 @@
               <excludeArtifactIds>hazelcast</excludeArtifactIds>
               <includes>META-INF/maven/**/pom.properties</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/libraries</outputDirectory>
-              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
-              <stripVersion>true</stripVersion>
-              <stripType>true</stripType>
-              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
           <!-- Only those of Hazelcast's embedded libraries that the shade plugin keeps. -->
@@ -580,8 +541,7 @@
             <configuration>
               <includeArtifactIds>hazelcast</includeArtifactIds>
               <includes>**/com.hazelcast/*/pom.properties,**/tools.jackson.jr/*/pom.properties,**/tools.jackson.core/jackson-core/pom.properties</includes>
-              <outputDirectory>${project.build.outputDirectory}/META-INF/libraries/hazelcast</outputDirectory>
-              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/libraries</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -656,24 +616,9 @@
                 </relocation>
                 <!-- The code that the backend shares with the service. The testing jar and the node have these packages too. -->
                 <relocation>
-                  <pattern>io.rtmlocks.auth.</pattern>
-                  <shadedPattern>io.rtmlocks.client.shaded.auth.</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.rtmlocks.lock.</pattern>
-                  <shadedPattern>io.rtmlocks.client.shaded.lock.</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.rtmlocks.support.text.</pattern>
-                  <shadedPattern>io.rtmlocks.client.shaded.text.</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.rtmlocks.support.time.</pattern>
-                  <shadedPattern>io.rtmlocks.client.shaded.time.</shadedPattern>
-                </relocation>
-                <relocation>
-                  <pattern>io.rtmlocks.wire.</pattern>
-                  <shadedPattern>io.rtmlocks.client.shaded.wire.</shadedPattern>
+                  <pattern>io.rtmlocks.</pattern>
+                  <shadedPattern>io.rtmlocks.client.shaded.</shadedPattern>
+                  <includes>io.rtmlocks.auth.**,io.rtmlocks.lock.**,io.rtmlocks.support.**,io.rtmlocks.wire.**</includes>
                 </relocation>
                 <!-- System properties such as slf4j.provider are meant for the program's own SLF4J. -->
                 <relocation>
@@ -684,8 +629,9 @@
               </relocations>
               <filters>
                 <filter>
-                  <artifact>io.rtmlocks:rtm-locks</artifact>
+                  <artifact>*:*</artifact>
                   <includes>
+                    <include>%regex[(com|org|tools)/.*]</include>
                     <include>io/rtmlocks/client/**</include>
                     <include>io/rtmlocks/backend/**</include>
                     <include>io/rtmlocks/boot/**</include>
@@ -703,18 +649,6 @@
                     <include>META-INF/*/slf4j-api/**</include>
                     <include>META-INF/*/nimbus-jose-jwt/**</include>
                   </includes>
-                </filter>
-                <filter>
-                  <artifact>com.*:*</artifact>
-                  <includes>com/**</includes>
-                </filter>
-                <filter>
-                  <artifact>tools.*:*</artifact>
-                  <includes>tools/**</includes>
-                </filter>
-                <filter>
-                  <artifact>org.*:*</artifact>
-                  <includes>org/**</includes>
                 </filter>
               </filters>
               <transformers>
@@ -872,13 +806,11 @@
         <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
         <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
         <javadoc.phase>verify</javadoc.phase>
-        <fixtures.phase>process-test-resources</fixtures.phase>
         <archive.phase>pre-integration-test</archive.phase>
         <sbom.phase>prepare-package</sbom.phase>
       </properties>
       <build>
         <plugins>
-          <!-- The same as in the profile bench, because one profile cannot activate another. -->
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
@@ -895,14 +827,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <!-- Only `mvn checkstyle:check -Pall` runs this, as in the stage lint of .ci/run. -->
           <plugin>
@@ -923,64 +847,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compiles the benchmarks into target/test-classes, with the tests whose classes they use. -->
-    <profile>
-      <id>bench</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Turkish case rules, Arabic digits, German system errors, a time zone at +12:45 and an 8-bit charset. Child processes inherit these
-         variables. `.ci/deep locale` generates the locale. -->
-    <profile>
-      <id>locale</id>
-      <properties>
-        <test.charset>ISO-8859-9</test.charset>
-        <test.locale.java>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=${test.charset}</test.locale.java>
-        <test.locale.node>ar_EG.UTF-8</test.locale.node>
-        <test.timeZone>Pacific/Chatham</test.timeZone>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <environmentVariables>
-                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
-                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
-                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
-                <LANGUAGE>de</LANGUAGE>
-                <TZ>${test.timeZone}</TZ>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <environmentVariables>
-                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
-                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
-                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
-                <LANGUAGE>de</LANGUAGE>
-                <TZ>${test.timeZone}</TZ>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- `mvn -DskipTests -Parchive verify` builds the download with its own Java runtime. -->
     <profile>
       <id>archive</id>
@@ -993,10 +859,7 @@
     <profile>
       <id>quick</id>
       <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
+        <property><name>skipTests</name><value>true</value></property>
       </activation>
       <properties>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
@@ -1014,10 +877,7 @@
     <profile>
       <id>tests</id>
       <activation>
-        <property>
-          <name>skipTests</name>
-          <value>!true</value>
-        </property>
+        <property><name>skipTests</name><value>!true</value></property>
       </activation>
       <dependencies>
         <dependency>
@@ -1115,7 +975,8 @@
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>playwright</artifactId>
-          <version>${playwright.version}</version>
+          <!-- The mouse of 1.64 to 1.66.1 gets no pointer capture in Chromium, which HookExamplesTest needs. -->
+          <version>1.62.0</version>
           <scope>test</scope>
           <exclusions>
             <exclusion>
@@ -1152,50 +1013,6 @@
           </exclusions>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <!-- For HazelcastUpgradeSuite, CoverageFuzzSuite and ArchiveIT.
-                   If you move Hazelcast to another minor version, put the old version here, and run `.ci/deep upgrade`. RollingUpgradeIT
-                   can then no longer upgrade from the previous release's jar. Announce the short stop at the top of
-                   src/docs/operating/upgrade.md and in the changelog. -->
-              <execution>
-                <id>other-jars</id>
-                <phase>${fixtures.phase}</phase>
-                <goals><goal>copy</goal></goals>
-                <configuration>
-                  <outputDirectory>${project.basedir}/target/other-jars</outputDirectory>
-                  <stripVersion>true</stripVersion>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.hazelcast</groupId>
-                      <artifactId>hazelcast</artifactId>
-                      <version>5.6.0</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>com.code-intelligence</groupId>
-                      <artifactId>jazzer</artifactId>
-                      <version>0.30.0</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>com.code-intelligence</groupId>
-                      <artifactId>jazzer-api</artifactId>
-                      <version>0.30.0</version>
-                    </artifactItem>
-                    <artifactItem>
-                      <groupId>io.prometheus.jmx</groupId>
-                      <artifactId>jmx_prometheus_javaagent</artifactId>
-                      <version>1.0.1</version>
-                    </artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -6,6 +6,7 @@
 
   <!-- Runs npm on src/package.json. -->
   <presetdef name="npm"><exec executable="${npm}" dir="src" failonerror="true"/></presetdef>
+  <presetdef name="node"><exec executable="node" failonerror="true"/></presetdef>
 
   <target name="require-node">
     <exec executable="node" outputproperty="node.version" failifexecutionfails="false"><arg value="--version"/></exec>
@@ -68,51 +69,40 @@
   <property name="client.files" value="io/rtmlocks/backend/,io/rtmlocks/boot/,io/rtmlocks/client/,io/rtmlocks/support/time/BootClock.*"/>
   <property name="testing.files"
             value="io/rtmlocks/auth/Right*,io/rtmlocks/auth/LocksMax.*,io/rtmlocks/lock/,io/rtmlocks/testing/,io/rtmlocks/wire/"/>
-  <property name="jar.time" value="1980-02-01T00:00:00"/>
-
-  <target name="testing-jar">
-    <property name="descriptors" value="META-INF/maven/io.rtmlocks/rtm-locks-testing"/>
-    <jar destfile="target/rtm-locks-testing.jar" modificationtime="${jar.time}">
-      <manifest>
-        <attribute name="Automatic-Module-Name" value="io.rtmlocks.testing"/>
-        <attribute name="Implementation-Version" value="${project.version}"/>
-      </manifest>
-      <metainf file="LICENSE"/>
-      <metainf file="${project.build.outputDirectory}/${descriptors}/README.md"/>
-      <fileset dir="${project.build.outputDirectory}" includes="${testing.files},${descriptors}/pom.xml"/>
-    </jar>
-    <attachartifact file="target/rtm-locks-testing.jar" classifier="testing" type="jar"/>
-  </target>
-
   <!-- The node for apps to embed. Its POM lists its libraries, and the client jar. -->
   <property name="embedded.files"
             value="io/rtmlocks/auth/,io/rtmlocks/bus/,io/rtmlocks/cluster/,io/rtmlocks/config/,io/rtmlocks/embedded/,io/rtmlocks/gateway/,io/rtmlocks/lock/,io/rtmlocks/memory/,io/rtmlocks/node/,io/rtmlocks/shard/,io/rtmlocks/support/,io/rtmlocks/telemetry/,io/rtmlocks/wire/"/>
 
-  <target name="embedded-jar">
-    <property name="embedded.descriptors" value="META-INF/maven/io.rtmlocks/rtm-locks-embedded"/>
-    <jar destfile="target/rtm-locks-embedded.jar" modificationtime="${jar.time}">
-      <manifest>
-        <attribute name="Automatic-Module-Name" value="io.rtmlocks.embedded"/>
-        <attribute name="Implementation-Version" value="${project.version}"/>
-      </manifest>
-      <metainf file="LICENSE"/>
-      <metainf file="${project.build.outputDirectory}/${embedded.descriptors}/README.md"/>
-      <fileset dir="${project.build.outputDirectory}" includes="${embedded.files},${embedded.descriptors}/pom.xml"/>
-      <fileset dir="${project.build.outputDirectory}" includes="admin/,api/,sdk/,web-demo/,META-INF/licenses/jsdiff/,META-INF/licenses/lunr/"/>
-    </jar>
-    <attachartifact file="target/rtm-locks-embedded.jar" classifier="embedded" type="jar"/>
+  <property name="jar.time" value="1980-02-01T00:00:00"/>
+
+  <target name="jars-for-apps" depends="before-jars">
+    <jar-for-apps name="testing" files="${testing.files}"/>
+    <jar-for-apps name="embedded" files="${embedded.files},admin/,api/,sdk/,web-demo/,META-INF/licenses/jsdiff/,META-INF/licenses/lunr/"/>
   </target>
+
+  <macrodef name="jar-for-apps">
+    <attribute name="name"/>
+    <attribute name="files"/>
+    <sequential>
+      <jar destfile="target/rtm-locks-@{name}.jar" modificationtime="${jar.time}">
+        <manifest>
+          <attribute name="Automatic-Module-Name" value="io.rtmlocks.@{name}"/>
+          <attribute name="Implementation-Version" value="${project.version}"/>
+        </manifest>
+        <metainf file="LICENSE"/>
+        <metainf file="${project.build.outputDirectory}/META-INF/maven/io.rtmlocks/rtm-locks-@{name}/README.md"/>
+        <fileset dir="${project.build.outputDirectory}" includes="@{files},META-INF/maven/io.rtmlocks/rtm-locks-@{name}/pom.xml"/>
+      </jar>
+      <attachartifact file="target/rtm-locks-@{name}.jar" classifier="@{name}" type="jar"/>
+    </sequential>
+  </macrodef>
 
   <!-- Maven writes no bill of materials when it is offline. -->
   <property name="sbom" location="${project.build.directory}/rtm-locks-sbom.json"/>
   <available file="${sbom}" property="hasSbom"/>
 
   <target name="complete-sbom" if="hasSbom">
-    <exec executable="node" failonerror="true">
-      <arg line="src/build/complete-sbom.js libraries"/>
-      <arg file="${sbom}"/>
-      <arg file="${project.build.outputDirectory}/META-INF/libraries"/>
-    </exec>
+    <node><arg line="src/build/complete-sbom.js libraries"/><arg file="${sbom}"/><arg file="${project.build.outputDirectory}/META-INF/libraries"/></node>
   </target>
 
   <!-- The download: the jar, a trimmed Java runtime, a class archive, and the launcher. -->
@@ -150,10 +140,11 @@
     <fixcrlf srcdir="${home}" includes="bin/,conf/" eol="lf" encoding="UTF-8"/>
     <chmod dir="${home}/bin" includes="*" perm="755"/>
     <exec executable="${home}/bin/replace-runtime" failonerror="true"><arg file="${java.home}"/></exec>
-    <antcall target="archive-sbom"/>
+    <copy if:set="hasSbom" file="${sbom}" tofile="${home}/sbom.json"/>
+    <node if:set="hasSbom"><arg line="src/build/complete-sbom.js runtime target/rtm-locks/sbom.json ${java.runtime.version} '${java.vendor}'"/></node>
     <!-- The class archive records the time of the jar, and some tools keep only whole or even seconds. -->
     <touch file="${home}/rtm-locks.jar" millis="315532802000"/>
-    <exec executable="node" failonerror="true"><arg value="src/build/train.js"/><arg file="${home}"/></exec>
+    <node><arg value="src/build/train.js"/><arg file="${home}"/></node>
 
     <condition property="os" value="macos" else="linux"><os family="mac"/></condition>
     <property name="programs" value="bin/*,runtime/bin/*,runtime/lib/jspawnhelper"/>
@@ -161,16 +152,6 @@
       <tarfileset dir="${home}" prefix="rtm-locks" includes="${programs}" filemode="755"/>
       <tarfileset dir="${home}" prefix="rtm-locks" excludes="${programs}"/>
     </tar>
-  </target>
-
-  <target name="archive-sbom" if="hasSbom">
-    <copy file="${sbom}" tofile="${home}/sbom.json"/>
-    <exec executable="node" failonerror="true">
-      <arg line="src/build/complete-sbom.js runtime"/>
-      <arg file="${home}/sbom.json"/>
-      <arg value="${java.runtime.version}"/>
-      <arg value="${java.vendor}"/>
-    </exec>
   </target>
 
   <target name="sources-and-javadoc">

@@ -15,6 +15,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
+    <!-- 0.8.8 needs vertx-grpc 4.5.32, which does not resolve. -->
     <jetcd.version>0.8.7</jetcd.version>
     <curator.version>5.9.0</curator.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

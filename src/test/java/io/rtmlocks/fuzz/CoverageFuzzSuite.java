@@ -3,6 +3,7 @@ package io.rtmlocks.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.MavenJars;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Seeds;
@@ -30,6 +31,10 @@ class CoverageFuzzSuite {
 
     private static final int SECONDS = Integer.getInteger("rtm.fuzz.seconds", 120);
 
+    private static String jazzerJar(String artifact) throws IOException, InterruptedException {
+        return MavenJars.of("com.code-intelligence", artifact, "0.30.0").toString();
+    }
+
     @ParameterizedTest
     @EnumSource(FuzzTarget.class)
     @Timeout(value = 1, unit = TimeUnit.DAYS)
@@ -47,8 +52,8 @@ class CoverageFuzzSuite {
                 "-cp",
                 String.join(
                         File.pathSeparator,
-                        "target/other-jars/jazzer.jar",
-                        "target/other-jars/jazzer-api.jar",
+                        jazzerJar("jazzer"),
+                        jazzerJar("jazzer-api"),
                         System.getProperty("java.class.path")),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + FuzzTarget.class.getName(),

@@ -12,8 +12,10 @@ import io.rtmlocks.shard.storage.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,8 +43,10 @@ class SystemLanguageTest {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "LOCPATH", matches = ".*/target/locales", disabledReason = "needs -Plocale")
-    void localeOfTheProfile_isInEffect() throws IOException {
+    @EnabledIfEnvironmentVariable(named = "LOCPATH", matches = ".*/target/locales", disabledReason = "needs .ci/locale")
+    void localeOfTheDeepRun_isInEffect() throws IOException {
+        assertThat(String.format(Locale.getDefault(), "%S %d", "i", 1)).isEqualTo("\u0130 \u0661");
+        assertThat(Charset.defaultCharset().name()).isEqualTo("ISO-8859-9");
         main(new String[0]);
     }
 

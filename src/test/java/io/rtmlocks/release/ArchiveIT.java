@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.rtmlocks.browser.Browsers;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.MavenJars;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.ops.Scrape;
@@ -126,7 +127,8 @@ class ArchiveIT {
     void node_worksWithAnAgentJmxFlightRecorderAndADebugger() throws Exception {
         int agentPort = FreePorts.one();
         int jmxPort = FreePorts.one();
-        Files.copy(Path.of("target/other-jars/jmx_prometheus_javaagent.jar"), directory.resolve("agent.jar"));
+        Files.copy(
+                MavenJars.of("io.prometheus.jmx", "jmx_prometheus_javaagent", "1.0.1"), directory.resolve("agent.jar"));
         Files.writeString(directory.resolve("agent.yaml"), "rules: []");
         variables.put("JAVA_TOOL_OPTIONS", "-javaagent:agent.jar=127.0.0.1:" + agentPort + ":agent.yaml");
         String debugger = " -agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=127.0.0.1:0 ";

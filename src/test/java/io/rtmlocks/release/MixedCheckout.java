@@ -4,6 +4,7 @@ package io.rtmlocks.release;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.MavenJars;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.js.NodeRuntime;
@@ -105,13 +106,8 @@ final class MixedCheckout {
     }
 
     private static Path junitConsole() throws IOException, InterruptedException {
-        String name = "junit-platform-console-standalone";
         String version = Test.class.getPackage().getImplementationVersion();
-        Path jar = Path.of("target/dependency", name + "-" + version + ".jar");
-        if (!Files.exists(jar)) {
-            Programs.run("mvn", "-B", "-q", "dependency:copy", "-Dartifact=org.junit.platform:" + name + ":" + version);
-        }
-        return jar.toAbsolutePath();
+        return MavenJars.of("org.junit.platform", "junit-platform-console-standalone", version);
     }
 
     private List<TestResult> runNodeTests(List<String> files) throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.MavenJars;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.Tags;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.PROCESS)
 class HazelcastUpgradeSuite {
 
+    private static final String EARLIER_HAZELCAST = "5.6.0";
     private static final int NODES = 3;
 
     /** An operator's commands do not reach all machines at the same moment. */
@@ -131,11 +133,12 @@ class HazelcastUpgradeSuite {
     }
 
     /** A jar with only a manifest, which puts that Hazelcast before this build on the class path. */
-    private Path jarWithEarlierHazelcast() throws IOException {
+    private Path jarWithEarlierHazelcast() throws IOException, InterruptedException {
         Path jar = directory.resolve("earlier.jar");
         try (JarFile build = new JarFile(PackagedJar.PATH.toFile())) {
             Manifest manifest = build.getManifest();
-            String classPath = Path.of("target/other-jars/hazelcast.jar").toUri() + " " + PackagedJar.PATH.toUri();
+            String classPath = MavenJars.of("com.hazelcast", "hazelcast", EARLIER_HAZELCAST)
+                            .toUri() + " " + PackagedJar.PATH.toUri();
             manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
             new JarOutputStream(Files.newOutputStream(jar), manifest).close();
         }

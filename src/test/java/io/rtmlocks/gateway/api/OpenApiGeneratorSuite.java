@@ -3,6 +3,7 @@ package io.rtmlocks.gateway.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.MavenJars;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.EXTERNAL)
 class OpenApiGeneratorSuite {
     private static final String DEPENDENCY_PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:";
-    private static final Path GENERATOR =
-            Path.of("target/dependency/openapi-generator-cli-7.27.0.jar").toAbsolutePath();
     private static final Path PROGRAMS =
             Path.of("src/test/resources/generated-clients").toAbsolutePath();
     private static final String QUICK_START = "-XX:TieredStopAtLevel=1";
@@ -36,16 +34,6 @@ class OpenApiGeneratorSuite {
     @TempDir
     private Path project;
 
-    @BeforeAll
-    static void downloadGenerator() throws Exception {
-        Programs.run(
-                "mvn",
-                "-q",
-                "-B",
-                DEPENDENCY_PLUGIN + "copy",
-                "-Dartifact=org.openapitools:openapi-generator-cli:7.27.0");
-    }
-
     private String run(String... command) throws Exception {
         return Programs.run(new ProcessBuilder(command).directory(project.toFile()));
     }
@@ -55,7 +43,8 @@ class OpenApiGeneratorSuite {
                 "java",
                 QUICK_START,
                 "-jar",
-                GENERATOR.toString(),
+                MavenJars.of("org.openapitools", "openapi-generator-cli", "7.27.0")
+                        .toString(),
                 "generate",
                 "-g",
                 generator,
