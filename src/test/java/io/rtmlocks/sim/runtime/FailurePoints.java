@@ -5,7 +5,6 @@ import io.rtmlocks.telemetry.FailureScope;
 import java.lang.StackWalker.StackFrame;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +28,38 @@ public final class FailurePoints {
         /** Reached only through {@link #passEntry}. */
         ENTRY;
 
-        private final List<String> methods;
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final Methods methods;
 
         Site(String... methods) {
-            this.methods = List.of(methods);
+            this.methods = new Methods(methods);
+        }
+    }
+
+    /** Finds methods on the stack. That happens at each reading of a clock, so it asks only the frames of their classes for a name. */
+    private static final class Methods extends ClassValue<List<String>> {
+        private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+        private final List<String> names;
+
+        Methods(String... names) {
+            this.names = List.of(names);
+        }
+
+        @Override
+        protected List<String> computeValue(Class<?> type) {
+            String prefix = type.getName().replace("io.rtmlocks.", "") + ".";
+            return names.stream()
+                    .filter(name -> name.startsWith(prefix))
+                    .map(name -> name.substring(prefix.length()))
+                    .toList();
+        }
+
+        boolean areOnStack() {
+            return WALKER.walk(frames -> frames.anyMatch(frame -> {
+                List<String> own = get(frame.getDeclaringClass());
+                return !own.isEmpty() && own.stream().anyMatch(frame.getMethodName()::startsWith);
+            }));
         }
     }
 
@@ -54,17 +81,14 @@ public final class FailurePoints {
     }
 
     void pass() {
-        if (armed != null && armed != Site.ENTRY && isIn(armed.methods.toArray(String[]::new))) {
+        if (armed != null && armed != Site.ENTRY && armed.methods.areOnStack()) {
             failIfDue();
         }
     }
 
-    /** Whether one of these methods is on the stack. */
-    public static boolean isIn(String... methods) {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.map(frame -> frame.getClassName() + "." + frame.getMethodName())
-                        .anyMatch(name ->
-                                Stream.of(methods).anyMatch(method -> name.startsWith("io.rtmlocks." + method))));
+    /** Whether a method is on the stack whose name begins like this, with its class. */
+    public static boolean isIn(String method) {
+        return new Methods(method).areOnStack();
     }
 
     /** Whether the innermost {@link FailureScope} on the stack is that of a replica, so that an exception stops the replica. */
