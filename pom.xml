@@ -44,7 +44,7 @@
     <analysis.main>-proc:none</analysis.main>
     <analysis.tests>-proc:none</analysis.tests>
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <excludedGroups>any()</excludedGroups>
+    <excludedGroups>browser,root,external,process,mutation,slow</excludedGroups>
     <rtm.size>quick</rtm.size>
     <bundles.phase>generate-resources</bundles.phase>
     <javadoc.phase>install</javadoc.phase>

@@ -60,7 +60,7 @@
     <delete><fileset dir="target" includes="*.jar"/></delete>
     <!-- An earlier build may have listed libraries that are gone. -->
     <delete dir="${project.build.outputDirectory}/META-INF/libraries"/>
-    <condition property="skipsTaggedTests"><equals arg1="${excludedGroups}" arg2="any()"/></condition>
+    <condition property="skipsTaggedTests"><contains string="${excludedGroups}" substring="slow"/></condition>
     <echo if:set="skipsTaggedTests" level="info"
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone and Javadoc."/>
   </target>

@@ -3,17 +3,20 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins with a session key that arrive after the session, or its grant, has ended. */
+@Tag(Tags.SIMULATION)
 class SessionKeyEndingsTest {
     private final SimulatedCluster cluster = SimulatedCluster.of(3, "insecure.anonymous", "true", "http.threads", "1");
 

@@ -2,9 +2,9 @@
 package io.rtmlocks.harness;
 
 /**
- * The JUnit tags of this project. {@code mvn verify} runs the tests without a tag, which need only a JDK, Maven and a POSIX shell.
- * {@code mvn verify -Pall} runs every test, and needs Linux. If a program is missing there, the test fails and says what
- * to install. Only {@code RollingUpgradeIT} skips itself, if the sources have no Git history.
+ * The JUnit tags of this project. {@code mvn verify} leaves out the tests with any tag but {@link #SIMULATION}, and so needs only a JDK,
+ * Maven and a POSIX shell. {@code mvn verify -Pall} runs every test, and needs Linux. If a program is missing there, the test fails and
+ * says what to install. Only {@code RollingUpgradeIT} skips itself, if the sources have no Git history.
  *
  * <p>A test without a tag that needs Linux or a POSIX system has {@code @EnabledOnOs} or {@code @DisabledOnOs} with the reason, and is
  * skipped elsewhere. {@code .ci/install} installs the programs that the tagged tests need.
@@ -31,6 +31,12 @@ public final class Tags {
 
     /** Needs nothing special, but takes too long for every build: it waits in real time, puts nodes under load, or computes a lot. */
     public static final String SLOW = "slow";
+
+    /**
+     * Computes for many seconds, and depends on no real time, port or measurement of the JVM. {@code .ci/run} runs such tests with the
+     * optimizing compiler, and only while a core is idle, so they may stand still for minutes.
+     */
+    public static final String SIMULATION = "simulation";
 
     private Tags() {}
 }

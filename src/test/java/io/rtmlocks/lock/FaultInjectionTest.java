@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * within the number of commands that {@link LockTablePropertyTest} runs in every build.
  */
 @Tag(Tags.MUTATION)
+@Tag(Tags.SIMULATION)
 class FaultInjectionTest {
 
     enum Fault {

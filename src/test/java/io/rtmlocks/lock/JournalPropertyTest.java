@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Under random commands and settings, whoever reads a journal or gets its webhooks has every hold, or is told what may be missing. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class JournalPropertyTest {
 
     private static final Seeds SEEDS = new Seeds(40, 80, 300);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The nodes throw exceptions in the middle of their steps, among all other faults: every invariant holds, and the cluster recovers. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class ExceptionSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(1, 6, 24);

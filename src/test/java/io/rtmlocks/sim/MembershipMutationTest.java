@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link GroupSimulation} detects a group that does not follow its nodes as they come and go. */
 @Tag(Tags.MUTATION)
+@Tag(Tags.SIMULATION)
 class MembershipMutationTest {
 
     @Test

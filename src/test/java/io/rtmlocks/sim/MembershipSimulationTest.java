@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Nodes join, leave, die and return beside all other faults of {@link SimulationTest}, in memory and with disks.
  */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class MembershipSimulationTest {
 
     static final Seeds REPLICA_SEEDS = new Seeds(1, 20, 20);

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * invariants of the lock table.
  */
 @Tag(Tags.MUTATION)
+@Tag(Tags.SIMULATION)
 class SimulationMutationTest {
 
     private static final int RATE_LIMITED = -10_021;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Whatever the network, the machines and the clocks do: the shard keeps every promise, and when all is well again, everybody is answered.
  */
+@Tag(Tags.SIMULATION)
 class SimulationTest {
 
     /** In this run a client returns to several channels, so the order of its requests matters. */

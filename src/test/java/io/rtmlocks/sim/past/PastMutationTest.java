@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** {@link PastSimulation} detects faults that only a cluster with a past shows. */
 @Tag(Tags.MUTATION)
+@Tag(Tags.SIMULATION)
 class PastMutationTest {
     @Test
     void groupOutlivesItsBootstrap_isDetected() {

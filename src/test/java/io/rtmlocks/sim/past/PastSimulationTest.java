@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A cluster with a past recovers like a new one. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class PastSimulationTest {
     static final Seeds SEEDS = new Seeds(2, 20, 200);
 

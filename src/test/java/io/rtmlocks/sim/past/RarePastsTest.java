@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Histories that {@link PastSimulation} draws rarely or never. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class RarePastsTest {
     private static final int PAUSE_MILLIS = 15_000;
 

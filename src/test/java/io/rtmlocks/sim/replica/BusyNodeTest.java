@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Busy event loops cause no election, and do not delay the one that a real failure causes. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class BusyNodeTest {
 
     private static final int SEEDS = 10;

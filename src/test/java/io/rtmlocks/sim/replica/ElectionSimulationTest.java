@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A shard gets a leader in time although its nodes are far apart and their disks are slow. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class ElectionSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(30, 150, 5_000);

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.Script;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.shard.log.ReplicaGroup;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * wait N           | N seconds pass
  * </pre>
  */
+@Tag(Tags.SIMULATION)
 class GroupScriptTest {
 
     private static final Path SCRIPTS = Path.of("src/test/resources/group-scripts");

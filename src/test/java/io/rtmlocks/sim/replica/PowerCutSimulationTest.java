@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * tear what was not synced: no acknowledged change is lost, no number goes back, no lock has two holders, and no replica votes twice.
  */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class PowerCutSimulationTest {
 
     static final Seeds SHARD_SEEDS = new Seeds(2, 24, 24);

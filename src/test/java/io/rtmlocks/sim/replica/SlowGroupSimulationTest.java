@@ -4,6 +4,7 @@ package io.rtmlocks.sim.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.sim.Simulation;
@@ -11,11 +12,13 @@ import io.rtmlocks.sim.runtime.Latencies;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard elects a leader and commits entries while its disks, links and processors stay slow. */
+@Tag(Tags.SIMULATION)
 class SlowGroupSimulationTest {
     private static final Seeds SEEDS = new Seeds(12, 100, 3_000);
     private static final int STEP_MILLIS = 200;

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One broken link stops nothing, and the health checks count a link only if it works in both directions. */
+@Tag(Tags.SIMULATION)
 class BrokenLinksTest {
 
     private static final int SHARDS = 3;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link ClusterLifeSimulation}. {@code -Drtm.trace=true} prints what was drawn. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class ClusterLifeSimulationTest {
     private static final Seeds SEEDS = new Seeds(3, 30, 600);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Availability: the failure of one node costs no client its lock or its place. {@code -Drtm.trace=true} prints the frames. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class FailoverSimulationTest {
     private static final Seeds SEEDS = new Seeds(3, 12, 300);
 

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
 import io.rtmlocks.sim.runtime.SimulatedWebSocket;
@@ -12,12 +13,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The login option {@code fewerPings} saves pings, and changes nothing else (protocol/sessions.md#pings). */
+@Tag(Tags.SIMULATION)
 class FewerPingsTest {
 
     private static final int STORIES = 400;

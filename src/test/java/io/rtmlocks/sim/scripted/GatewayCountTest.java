@@ -4,6 +4,7 @@ package io.rtmlocks.sim.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node has the same limits and gives the same answers with any number of gateways. Connections go to the gateways in turn. */
 @ParameterizedClass
 @ValueSource(strings = {"1", "8"})
+@Tag(Tags.SIMULATION)
 class GatewayCountTest {
 
     @Parameter

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.DataRestore.Purpose;
@@ -11,11 +12,13 @@ import io.rtmlocks.telemetry.ServiceState.Status;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cluster that may lack earlier grants makes no new ones for as long as such a grant can last. */
+@Tag(Tags.SIMULATION)
 class GrantPauseTest {
     private static final List<Integer> OLD = List.of(0, 1, 2);
     private static final List<Integer> RESTORED = List.of(3, 4, 5);

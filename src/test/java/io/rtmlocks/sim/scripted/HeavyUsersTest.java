@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who gives way on a node with default limits, and what bounds the requests that keep or free a lock; in virtual time. */
+@Tag(Tags.SIMULATION)
 class HeavyUsersTest {
 
     private static final int RATE_LIMITED = -10_021;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * disks, and {@code -Drtm.honest.scale=10} makes the long ones ten times as long.
  */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class HonestWorkloadsTest {
 
     private static final int SCALE = Integer.getInteger("rtm.honest.scale", 1);

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * callers of the HTTP API.
  */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class LocksUnderPressureTest {
 
     private static final String USER = "backend";

@@ -3,11 +3,13 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.node.SimulatedFolder;
 import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What happens when two clusters meet, or a cluster and the data of another. {@link ClusterLifeSimulationTest} draws the order. */
+@Tag(Tags.SIMULATION)
 class MeetingsTest {
     private static final List<Integer> FIRST = List.of(0, 1, 2);
     private static final List<Integer> SECOND = List.of(3, 4, 5);

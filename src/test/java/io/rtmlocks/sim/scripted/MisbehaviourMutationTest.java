@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * in a copy of its sources, which runs in a process of its own.
  */
 @Tag(Tags.MUTATION)
+@Tag(Tags.SIMULATION)
 class MisbehaviourMutationTest {
 
     private static final Path GATEWAY = Path.of("src/main/java/io/rtmlocks/gateway");

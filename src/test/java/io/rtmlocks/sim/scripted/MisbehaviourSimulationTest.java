@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A user who misbehaves gains nothing, and costs the others nothing. {@link Simulation} has such a user too, amid faults. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class MisbehaviourSimulationTest {
 
     /** {@link MisbehaviourMutationTest} shows that the fixed ones find the faults that it plants. */

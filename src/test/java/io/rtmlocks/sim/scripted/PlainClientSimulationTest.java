@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link PlainScript} gets no lock that another user owns, and gets all its replies not much later than its line allows. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class PlainClientSimulationTest {
 
     /** What a script may wait in all for heartbeats that it does not answer at once. */

@@ -8,6 +8,7 @@ import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.Latencies;
@@ -22,11 +23,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole nodes with slow disks, under real clients that own locks while others keep the shards busy. */
+@Tag(Tags.SIMULATION)
 class SlowDiskSimulationTest {
     private static final Seeds SEEDS = new Seeds(1, 4, 200);
     private static final int NODES = 3;

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A link that is slow, but carries its messages, does not count as broken. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class SlowLinkTest {
 
     /** 10 Mbit/s. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * and the latest state within seconds. A fast one misses nothing, even if it never answers a heartbeat.
  */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class SlowReaderSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(2, 4, 100);

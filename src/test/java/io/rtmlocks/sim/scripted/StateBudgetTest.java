@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** State that nobody uses causes no refusal, and permanent state leaves room for grants. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class StateBudgetTest {
 
     /** What capacity.md plans for a node. */

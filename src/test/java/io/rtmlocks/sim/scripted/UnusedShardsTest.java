@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** A connected session leaves the shards that it has stopped using, and its client does not notice. */
 @Tag(Tags.SLOW)
+@Tag(Tags.SIMULATION)
 class UnusedShardsTest {
 
     /** The time for which replies are kept, and three heartbeats. */

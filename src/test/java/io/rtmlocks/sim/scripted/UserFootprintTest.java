@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a user causes or leaves behind counts for that user, and takes nothing from the others. */
+@Tag(Tags.SIMULATION)
 class UserFootprintTest {
 
     private static final int RATE_LIMITED = -10021;
