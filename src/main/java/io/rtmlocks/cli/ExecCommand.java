@@ -5,6 +5,7 @@ import static io.rtmlocks.wire.RequestFields.NOTICE_SECONDS_MAX;
 
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.InheritedDescriptors;
+import io.rtmlocks.cli.process.NativeCommand;
 import io.rtmlocks.cli.process.ProcessFamily;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.Watchdog;
@@ -136,12 +137,7 @@ import picocli.CommandLine.Parameters;
             "- The lock is created only with --create, so that a mistyped name does not become a second lock.",
             "- Background processes are terminated, and there is no form that locks a file descriptor,"
                     + " because a process cannot inherit a session.",
-            "- Java closes file descriptors above 2, so exec opens them again, on Linux only. It leaves out"
-                    + " sockets and files that the user may not open. Descriptors above 9 need bash.",
-            "- The command has its own position in each of those files. If a file is open only for writing, the"
-                    + " command appends to it, and the caller continues at its end. If it is open for both reading and"
-                    + " appending, the command can only append to it. In any other file, the caller's position does"
-                    + " not move, so after 8<>file the caller's next write overwrites what the command has written.",
+            "- File descriptors above 2 reach the command only on Linux, and sockets among them do not.",
             "- The archive's launcher is a shell script. If /bin/sh is dash, it drops exported bash functions and"
                     + " variables with names such as a.b. To pass those on, start exec with java -jar.",
             "- The lock is always exclusive, and there is no -c. Write sh -c '...' instead.",
@@ -151,8 +147,8 @@ import picocli.CommandLine.Parameters;
 final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
 
-    /** Java reports EACCES only in the message. */
-    private static final Pattern PERMISSION_DENIED = Pattern.compile("error: 13\\b");
+    /** Any error number but ENOENT. Java reports it only in the message. */
+    private static final Pattern NOT_EXECUTABLE = Pattern.compile("error: (?!2\\b)\\d");
 
     /** How long {@code --no-wait} waits for the service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
@@ -339,6 +335,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
         try {
+            NativeCommand.prepare();
             // The command must not run without the watchdog process, so check that before acquiring. Otherwise exec
             // might take the lock from its owner, or block it for the minimum hold time, and then run nothing.
             awaitReady(watchdog);
@@ -349,7 +346,6 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             GrantWatch watch = new GrantWatch(grant, grace.toMillis(), link, nowMillis);
             watchdog.limitTo(watch.poll(nowMillis).deadlineMillis() - nowMillis);
             status = locked.run(start(commandLine, grant, descriptors, watchdog), watch);
-            descriptors.skipWrittenBytes();
         } catch (FailedException e) {
             watchdog.dismiss();
             locked.awaitEndBySignal();
@@ -398,9 +394,9 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
                     commandLine, variables, descriptors, watchdog, grace.compareTo(halfTtl) < 0 ? grace : halfTtl);
         } catch (IOException e) {
             String message = String.valueOf(e.getMessage());
-            boolean isDenied = PERMISSION_DENIED.matcher(message).find();
+            boolean exists = NOT_EXECUTABLE.matcher(message).find();
             throw new FailedException(
-                    isDenied ? ExitStatus.COMMAND_NOT_EXECUTABLE : ExitStatus.COMMAND_NOT_FOUND, message);
+                    exists ? ExitStatus.COMMAND_NOT_EXECUTABLE : ExitStatus.COMMAND_NOT_FOUND, message);
         }
     }
 

@@ -568,7 +568,6 @@ class ExecCommandTest {
                 .isZero();
     }
 
-    /** Java starts such a program itself, without {@code env}, and each version of Java words the failure differently. */
     @Test
     void unstartableCommandWithEqualsSignInName_hasTheSameStatuses() throws IOException {
         Path file = Files.writeString(directory.resolve("a=b"), "text");
@@ -748,6 +747,7 @@ class ExecCommandTest {
         Process process = new ProcessBuilder(
                         PackagedJar.JAVA,
                         "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         "io.rtmlocks.Main",

@@ -3,8 +3,6 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.cli.process.InheritedDescriptors;
-import io.rtmlocks.cli.process.NativeCommand;
 import io.rtmlocks.cli.process.NativeText;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.ProcessStatus;
@@ -71,7 +69,12 @@ class ExecProcessTest {
         command.addAll(List.of("sh", "-c", "printf '%s\\0' \"$RTM_LOCK_NAME\" \"$@\" > '" + out + "'", "sh"));
         command.addAll(arguments);
 
-        Process process = start(NativeCommand.builder(command, Map.of("LC_ALL", locale), InheritedDescriptors.NONE));
+        // Java cannot pass every byte as an argument, so a shell reads them from a file.
+        Path line = Files.write(directory.resolve("line"), NativeText.encode(String.join("\0", command) + '\0'));
+        String script = "mapfile -d '' line < \"$0\"; LC_ALL=$1 exec \"${line[@]}\"";
+        environment.put("LC_ALL", "C");
+
+        Process process = start(new ProcessBuilder("bash", "-c", script, line.toString(), locale));
 
         assertThat(process.waitFor()).isZero();
         ByteArrayOutputStream expected = new ByteArrayOutputStream();
@@ -363,6 +366,7 @@ class ExecProcessTest {
         return List.of(
                 PackagedJar.JAVA,
                 "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 System.getProperty("java.class.path"),
                 "io.rtmlocks.Main",

@@ -69,6 +69,44 @@ class FlockContractTest {
                             echo after >&8; cat out""")).isEqualTo("pipe file fifo text copy before during after");
         }
 
+        @Test
+        void descriptors_shareTheirPositionWithTheCaller() throws Exception {
+            assertThat(run("""
+                            printf 'one\\ntwo\\n' > in; exec 7< in 8<> out
+                            locked c/l sh -c 'read line <&7; echo during >&8'
+                            echo after >&8; cat - out <&7""")).isEqualTo("two during after");
+        }
+
+        /** The search leaves out the descriptors of find itself, and the lock file that flock passes on. */
+        @Test
+        void command_getsOnlyTheCallersDescriptors() throws Exception {
+            String script = """
+                    exec 200< /dev/null
+                    locked c/l find /proc/self/fd/ -mindepth 1 ! -name '[012]' ! -lname '/proc/*' ! -lname "$PWD*" -printf '%f\\n'
+                    """;
+            assertThat(run(script)).isEqualTo("200");
+        }
+
+        @Test
+        void scriptWithoutInterpreterLine_isRunByTheShell() throws Exception {
+            assertThat(run("""
+                            mkdir bin; echo 'echo "$# $1"' > bin/script; chmod +x bin/script
+                            PATH=$PWD/bin:$PATH locked c/l script 'a  b'""")).isEqualTo("1 a  b");
+        }
+
+        /** The system would then discard the status of a child process. */
+        @Test
+        void callerThatIgnoresSigchld_getsTheStatus() throws Exception {
+            assertThat(run("timeout 60 env --ignore-signal=CHLD " + locked() + " c/l sh -c 'exit 3'; echo $?"))
+                    .isEqualTo("3");
+        }
+
+        @Test
+        void variables_keepTheirBytes() throws Exception {
+            assertThat(run("LC_ALL=C CITY=$'Z\\xfcrich' locked c/l sh -c 'printf %s \"$CITY\" | od -An -tx1'"))
+                    .isEqualTo("5a fc 72 69 63 68");
+        }
+
         /** A shell cannot open a file that way, but {@code fopen} with "a+" does. */
         @Test
         void fileThatIsOpenForReadingAndAppending_isNotOverwritten() throws Exception {
@@ -119,9 +157,15 @@ class FlockContractTest {
                             cat log""")).isEqualTo("first copy file");
         }
 
+        /** Java blocks SIGQUIT in its threads, and a child process would inherit that. */
+        @Test
+        void command_hasNoBlockedSignal() throws Exception {
+            assertThat(run("locked c/l grep SigBlk /proc/self/status")).matches("SigBlk:\\s0+");
+        }
+
         @Override
         String locked() {
-            return "'%s' -XX:TieredStopAtLevel=1 --add-opens java.base/sun.nio.ch=ALL-UNNAMED -cp '%s' %s exec --url %s --create"
+            return "'%s' -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED -cp '%s' %s exec --url %s --create"
                     .formatted(PackagedJar.JAVA, classPath(), Main.class.getName(), service.url());
         }
 

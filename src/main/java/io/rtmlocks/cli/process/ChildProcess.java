@@ -5,14 +5,14 @@ import io.rtmlocks.config.ExecVariable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /** A command that runs as a child process, and shares the standard streams and the other inherited descriptors of this process. */
 public class ChildProcess extends ProcessFamily implements AutoCloseable {
@@ -50,16 +50,14 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
             Watchdog watchdog,
             Duration grace)
             throws IOException {
-        ProcessBuilder builder =
-                NativeCommand.builder(command, extraVariables, descriptors).inheritIO();
-        builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN.name());
-        builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
         List<byte[]> marks = marksOf(extraVariables);
-        builder.environment().putAll(lastingVariable(marks));
+        Map<String, String> added = new HashMap<>(extraVariables);
+        added.putAll(lastingVariable(marks));
+        Set<String> removed = Set.of(ExecVariable.RTM_LOGIN_TOKEN.name(), ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
         long startTicks = ProcessStatus.currentTicks();
         watchdog.expect(marks, grace);
         watchdog.recordStartTime(startTicks);
-        Process process = builder.start();
+        Process process = NativeCommand.start(command, added, removed, descriptors);
         watchdog.watch(process.pid());
         ChildProcess child = new ChildProcess(process, marks, watchdog);
         child.recordStartTime(startTicks);
@@ -88,38 +86,35 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
      */
     public void askToEnd(Duration grace) {
         Duration spread = Collections.min(List.of(GroupSignals.SPREAD, grace.dividedBy(SPREAD_GRACE_DIVISOR)));
-        Runnable send =
-                () -> lacking(ProcessSignals.Kind.TERM, spread, this::running).forEach(ProcessHandle::destroy);
+        Runnable send = () -> {
+            Predicate<Long> lacksSignal = lacks(ProcessSignals.Kind.TERM, spread);
+            running().stream().filter(each -> lacksSignal.test(each.pid())).forEach(ProcessHandle::destroy);
+        };
         Watchdog.daemon("terminate", send).start();
     }
 
     /** Passes a signal on to all processes of the command, except those that have just received it as part of the process group. */
     public void signalAll(ProcessSignals.Kind signal) {
-        passOn(signal, this::running);
+        Predicate<Long> lacksSignal = lacks(signal, GroupSignals.SPREAD);
+        ProcessSignals.send(
+                signal,
+                running().stream().map(ProcessHandle::pid).filter(lacksSignal).toList());
     }
 
     /** Passes a signal on to the command but not to its children, which may have no handler and would be killed by it. */
     public void signal(ProcessSignals.Kind signal) {
-        passOn(signal, () -> process.isAlive() ? Set.of(process.toHandle()) : Set.of());
-    }
-
-    private void passOn(ProcessSignals.Kind signal, Supplier<Set<ProcessHandle>> receivers) {
-        List<Long> processIds = lacking(signal, GroupSignals.SPREAD, receivers)
-                .map(ProcessHandle::pid)
-                .toList();
-        if (!processIds.isEmpty()) {
-            ProcessSignals.send(signal, processIds);
+        if (lacks(signal, GroupSignals.SPREAD).test(process.pid()) && process.isAlive()) {
+            ProcessSignals.send(signal, List.of(process.pid()));
         }
     }
 
     /**
-     * Returns the receivers that have not had the signal yet. If it was sent to the whole process group of {@code exec}, these are only the
-     * processes outside that group.
+     * Returns a test for the ids of processes that have not had the signal yet. If it was sent to the whole process group of {@code exec},
+     * these are only the processes outside that group. Blocks for up to the given time, so look for the processes afterwards.
      */
-    private Stream<ProcessHandle> lacking(
-            ProcessSignals.Kind signal, Duration spread, Supplier<Set<ProcessHandle>> receivers) {
+    private Predicate<Long> lacks(ProcessSignals.Kind signal, Duration spread) {
         boolean isForJob = groupSignals.includes(signal, spread);
-        return receivers.get().stream().filter(each -> !isForJob || !isInOwnGroup(each));
+        return processId -> !isForJob || !isInOwnGroup(processId);
     }
 
     /**

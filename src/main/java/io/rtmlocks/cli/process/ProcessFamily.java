@@ -147,8 +147,8 @@ public class ProcessFamily {
     }
 
     /** Whether the process is in the process group of this one. Always true on systems that do not report the group. */
-    static boolean isInOwnGroup(ProcessHandle other) {
-        return groupOf(other.pid()).equals(groupOf(SELF.pid()));
+    static boolean isInOwnGroup(long processId) {
+        return groupOf(processId).equals(groupOf(SELF.pid()));
     }
 
     /** Whether an ancestor of this process has all these environment variables. Always false on systems other than Linux. */

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli.process;
 
-import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -74,7 +72,7 @@ public final class ProcessSignals {
     public record Received(Kind kind, boolean isFromKeyboard) {
         /** The exit status that a shell reports for a process that the signal has ended. */
         public int exitStatus() {
-            return EXIT_STATUS_BASE + numberOf(kind);
+            return EXIT_STATUS_BASE + numberOf(kind.name());
         }
 
         /** Ends this process at once. After Ctrl-C, it dies by the signal, so that a calling shell script stops too. */
@@ -87,7 +85,10 @@ public final class ProcessSignals {
         }
     }
 
-    private static final int EXIT_STATUS_BASE = 128;
+    static final int EXIT_STATUS_BASE = 128;
+
+    private static final boolean IS_WINDOWS = System.getProperty("os.name", "").startsWith("Windows");
+    private static final int READ_ONLY = 0;
 
     private ProcessSignals() {}
 
@@ -151,13 +152,13 @@ public final class ProcessSignals {
     }
 
     /** Asks Java for the number of a signal, because the numbers differ between systems. */
-    private static int numberOf(Kind kind) {
+    private static int numberOf(String name) {
         try {
             Class<?> signalType = Class.forName("sun.misc.Signal");
-            Object signal = signalType.getConstructor(String.class).newInstance(kind.name());
+            Object signal = signalType.getConstructor(String.class).newInstance(name);
             return (Integer) signalType.getMethod("getNumber").invoke(signal);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this system does not have the signal " + kind, e);
+            throw new IllegalStateException("this system does not have the signal " + name, e);
         }
     }
 
@@ -170,50 +171,39 @@ public final class ProcessSignals {
 
     /** Whether this process is in the foreground process group of a terminal. */
     public static boolean isInForeground() {
-        long processId = ProcessHandle.current().pid();
-        return ProcessStatus.of(processId)
+        return ProcessStatus.of(ProcessHandle.current().pid())
                 .map(ProcessStatus::isInForeground)
-                .orElseGet(() -> isInForegroundByPs(processId));
+                .orElseGet(() -> !IS_WINDOWS && ownsTerminal());
     }
 
-    private static boolean isInForegroundByPs(long processId) {
-        try {
-            Process ps = new ProcessBuilder("ps", "-o", "pgid=,tpgid=", "-p", String.valueOf(processId)).start();
-            String[] groups = new String(ps.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
-                    .strip()
-                    .split("\\s+");
-            return groups.length == 2 && groups[0].equals(groups[1]);
-        } catch (IOException _) {
-            return false;
+    /** Asks the terminal, for systems without {@code /proc}. */
+    static boolean ownsTerminal() {
+        try (Arena arena = Arena.ofConfined()) {
+            int terminal = Libc.OPEN.call(arena.allocateFrom("/dev/tty"), READ_ONLY);
+            if (terminal < 0) {
+                return false;
+            }
+            int foregroundGroup = Libc.TCGETPGRP.call(terminal);
+            Libc.CLOSE.call(terminal);
+            return foregroundGroup == Libc.GETPGRP.call();
         }
     }
 
-    /** Sends a signal. Processes of other users do not get it. */
+    /** Sends a signal. Processes of other users do not get it, and Windows has no signals to send. */
     public static void send(Kind signal, Collection<Long> processIds) {
         send(signal.name(), processIds);
     }
 
     /** Suspends these processes, and then this one, until they get SIGCONT. */
     public static void suspendWith(Collection<Long> processIds) {
-        send(
-                "STOP",
-                Stream.concat(
-                                processIds.stream(),
-                                Stream.of(ProcessHandle.current().pid()))
-                        .toList());
+        send("STOP", processIds);
+        send("STOP", List.of(ProcessHandle.current().pid()));
     }
 
     private static void send(String signal, Collection<Long> processIds) {
-        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -s \"$0\" \"$@\"", signal));
-        processIds.forEach(each -> command.add(String.valueOf(each)));
-        try {
-            new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start()
-                    .onExit()
-                    .join();
-        } catch (IOException e) {
-            throw new IllegalStateException("cannot run sh to send a signal", e);
+        if (!IS_WINDOWS) {
+            int number = numberOf(signal);
+            processIds.forEach(each -> Libc.KILL.call(Math.toIntExact(each), number));
         }
     }
 }
