@@ -147,7 +147,7 @@ test("behindOneUrl_attemptsThatHangAreReplaced", inWorld(async (world) => {
   assert.deepEqual([unopened.closedWith, unanswered.closedWith, world.last.closedWith], [4000, 4000, undefined]);
 }));
 
-test("newLineIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen", inWorld(async (world) => {
+test("newNetworkIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen", inWorld(async (world) => {
   const { grant } = await owner(world, URLS[0]);
   await spareAfter(world, 4900);
   const slow = await spareAfter(world, 500);
@@ -236,7 +236,7 @@ test("clientsOfACrowdedNode_giveEachAttemptLonger", inWorld(async (world) => {
   await spareAfter(world, 2000);
 }));
 
-test("waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply", inWorld(async (world) => {
+test("waiterOnASlowNetwork_givesEachAttemptLonger_thoughItHasHadNoReply", inWorld(async (world) => {
   const rtm = (await world.page()).client({ url: URLS[0] });
   rtm.lock.acquireLock({ ...LOCK, retry: true });
   await world.time.advance(900);
@@ -254,7 +254,7 @@ test("waiterWhoseLoginHasStalledOnce_waitsAtMostFourSecondsForTheNextOne", inWor
   await spareAfter(world, 4000);
 }));
 
-test("ownerOnASlowLine_waitsFourBaseTimeoutsForALogin", inWorld(async (world) => {
+test("ownerOnASlowNetwork_waitsFourBaseTimeoutsForALogin", inWorld(async (world) => {
   const rtm = (await world.page()).client({ url: URLS[0] });
   rtm.lock.acquireLock(LOCK);
   await world.time.advance(800);
@@ -299,7 +299,7 @@ test("afterALoginWithoutAReply_oldHeartbeatsProveNothing_andTheMoveGoesOn", inWo
   assert.equal(grant.validForMs(), 9800);
 }));
 
-test("reconnectOnASlowLine_isNotCutShortByItsSpares", inWorld(async (world) => {
+test("reconnectOnASlowNetwork_isNotCutShortByItsSpares", inWorld(async (world) => {
   const { grant } = await owner(world);
   await world.last.hangUp(1001);
   await spareAfter(world, 4900);

@@ -144,7 +144,7 @@ class Slow {
   close() {}
 }
 
-test("webSocketOnASlowLine_isNotTakenForBlocked", inNetwork(Slow, async ({ world, page, http }) => {
+test("webSocketOnASlowNetwork_isNotTakenForBlocked", inNetwork(Slow, async ({ world, page, http }) => {
   globalThis.fetch = (...request) => new Promise((resolve) => setTimeout(() => resolve(http.fetch(...request)), 800));
   const cause = page.module("transport/no-websocket.js").explore("ws://one/rtm");
   await world.time.advance(5000);

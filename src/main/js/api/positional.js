@@ -4,7 +4,7 @@
  * in `setLock(channelName, channelType, lockName, options)`, and resolve to a reply with the field names of those SDKs. Some calls, options
  * and events have an alias, and the constructor may take an app id as its first argument.
  */
-import { readStray } from "../base/arguments.js";
+import { readExtraArgument } from "../base/arguments.js";
 import { RtmError } from "../base/errors.js";
 import { isObject } from "../base/request-rules.js";
 import { isOptions } from "../base/values.js";
@@ -41,7 +41,7 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   if (isOptions(args[0])) {
     // Complain about an extra argument only if there is exactly one. With two, the method is probably the callback of `map` or `forEach`,
     // which add an index and an array.
-    if (args.length === 2) readStray(method, args[1], args[0]);
+    if (args.length === 2) readExtraArgument(method, args[1], args[0]);
     return run(/** @type {never} */ (args[0]));
   }
   const keys = ["channel", "channelType", ...(NAMES[method] ?? ["lockName"])];
@@ -58,8 +58,8 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   }
   if (keys.includes("data") && Array.isArray(fields.data)) fields.data = fields.data.map(withValue);
   try {
-    if (!hasOptions) readStray(method, options, fields);
-    readStray(method, extra, fields);
+    if (!hasOptions) readExtraArgument(method, options, fields);
+    readExtraArgument(method, extra, fields);
     const { id, errorCode, channel: channelName, locks, ...reply } = await run(/** @type {never} */ (fields));
     return { channelName, ...reply, ...(locks && { lockDetails: locks }) };
   } catch (error) {

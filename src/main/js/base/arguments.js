@@ -9,7 +9,7 @@ import { BUSY, RtmError, refusal } from "./errors.js";
 import { guardedListener } from "./events.js";
 import { lockRefOf, locksIn } from "./lock-ref.js";
 import { CHECKS, Refusal, isObject, malformed, mismatch, operationOf } from "./request-rules.js";
-import { SAFEGUARDS, reviewOptions, reviewStray } from "./unknown-options.js";
+import { SAFEGUARDS, checkExtraArgument, checkUnknownOptions } from "./unknown-options.js";
 import { asJson, asName, asRef, withoutUnset } from "./values.js";
 import { warnOnce } from "./warnings.js";
 /** @import { ClaimOptions, Json, Ref } from "./internal.js" */
@@ -22,16 +22,16 @@ const CLIENT_TIMES = { connectTimeoutMs: 10_000, requestTimeoutMs: 30_000, suspe
 /** The names of the fields of each request. */
 const FIELDS = Object.fromEntries(Object.entries(CHECKS).map(([op, checks]) => [op, checks.map(({ field }) => field)]));
 
-const OF_WRITE = ["lockName", "fencingToken", "ticket"];
+const WRITE_GUARDS = ["lockName", "fencingToken", "ticket"];
 /**
  * The options without which a call would do more than the app has meant, such as remove every key. They may be omitted, but not be unset,
  * as in `lockName: grant?.lockName`.
  * @type {Record<string, string[] | undefined>}
  */
 const NEVER_UNSET = {
-  setChannelMetadata: OF_WRITE,
-  updateChannelMetadata: OF_WRITE,
-  removeChannelMetadata: [...OF_WRITE, "data"],
+  setChannelMetadata: WRITE_GUARDS,
+  updateChannelMetadata: WRITE_GUARDS,
+  removeChannelMetadata: [...WRITE_GUARDS, "data"],
   commitLock: ["lockName", "fencingToken"],
   revokeLock: ["owner", "fencingToken"],
   removeLock: ["fencingToken"],
@@ -62,17 +62,17 @@ function orRefusal(read) {
 /**
  * Copies the options as JSON would, so `NaN`, `Infinity` and functions become unset. An option that protects data, such as `fencingToken`
  * (see `SAFEGUARDS`), keeps its invalid value, so that the call is refused instead of running unprotected.
- * @param {string} call @param {Json} given @param {(string | undefined)[]} taken @returns {Options}
+ * @param {string} call @param {Json} given @param {(string | undefined)[]} accepted @returns {Options}
  */
-function copyOf(call, given, taken = FIELDS[call]) {
+function copyOf(call, given, accepted = FIELDS[call]) {
   const options = withoutUnset(given);
-  reviewOptions(call, given, taken);
+  checkUnknownOptions(call, given, accepted);
   const unset = NEVER_UNSET[call]?.find((name) => Object.keys(given ?? {}).includes(name) && !(name in options));
   if (unset) throw malformed(`'${unset}' is ${given[unset]}: pass a value, or leave the option out`);
   const copyItem = (/** @type {Json} */ item) =>
     isObject(item) ? copyOf("item", item.toJSON?.() ?? item, ["key", "value", "revision"]) : item;
   for (const [name, value] of Object.entries(options)) {
-    const isItems = (name === "data" || name === "storage") && taken.includes(name) && Array.isArray(value);
+    const isItems = (name === "data" || name === "storage") && accepted.includes(name) && Array.isArray(value);
     if (isItems) options[name] = Array.from(value, copyItem);
     else if (name === "takeOver" && isObject(value)) options[name] = copyOf(name, value, ["noticeSeconds", "reason", "own"]);
     else options[name] = asJson(value) ?? (SAFEGUARDS[call]?.includes(name) || name === "to" ? value : undefined);
@@ -123,27 +123,27 @@ export function readDuration(name, given) {
  */
 export function readClient(given) {
   const options = withoutUnset(given);
-  reviewOptions("RTM", options);
+  checkUnknownOptions("RTM", options);
   const times = Object.entries(CLIENT_TIMES).map(([name, standard]) => [name, readDuration(name, options[name]) ?? standard]);
   return { ...options, ...Object.fromEntries(times), userId: asName(options.userId) };
 }
 
 /** @param {Json} given @returns {{ token?: string }} */
 export function readLogin(given) {
-  if (isObject(given)) reviewOptions("login", given);
-  else reviewStray("login", given, {});
+  if (isObject(given)) checkUnknownOptions("login", given);
+  else checkExtraArgument("login", given, {});
   return { token: asJson(given?.token) };
 }
 
-/** @param {string} op @param {unknown} stray an extra argument that the call does not take @param {unknown} options */
-export const readStray = (op, stray, options) => asCall(op, () => reviewStray(op, stray, options));
+/** @param {string} op @param {unknown} extra an extra argument that the call does not take @param {unknown} options */
+export const readExtraArgument = (op, extra, options) => asCall(op, () => checkExtraArgument(op, extra, options));
 
 /** Validates the options of a call that maps directly to one request. @param {string} op @param {Json} given @returns {Json} */
 export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op, given)));
 
 /** @param {unknown} channel @param {Json} options @returns {Json} */
 export function readChannelRemoval(channel, options) {
-  if (!isObject(options)) readStray("removeChannel", options, {});
+  if (!isObject(options)) readExtraArgument("removeChannel", options, {});
   return readRequest("removeChannel", { ...options, channel });
 }
 
@@ -199,7 +199,7 @@ export const readTakeOver = (how) => ({ noticeSeconds: asJson(how?.noticeSeconds
 
 /** Reads the argument of `owner` or `watchOwners`. @param {Json} given @param {boolean} isOfLock @returns {LockRef | RtmError} */
 export const readWatch = (given, isOfLock) => orRefusal(() => asCall("subscribe", () => {
-  if (given?.channel !== undefined) reviewOptions(isOfLock ? "owner" : "watchOwners", given);
+  if (given?.channel !== undefined) checkUnknownOptions(isOfLock ? "owner" : "watchOwners", given);
   // For a lock, use the checks of `getTicket`, which requires a lock's name and nothing else.
   return checked(isOfLock ? "getTicket" : "subscribe", asRef(given));
 }));

@@ -50,7 +50,7 @@ function jointGrantOf(reply, locks) {
  * @param {import("./release-requests.js").ReleaseRequests} releases
  */
 export function createAcquireReplies(
-  { grants, inherited, ownTokens, proofs },
+  { grants, inherited, ownTokens, confirmer },
   machine,
   loop,
   releases,
@@ -103,7 +103,7 @@ export function createAcquireReplies(
     const granted = {
       ...lock,
       changedHands: true,
-      ticket: () => proofs.getTicket(lockRefOf(lock)),
+      ticket: () => confirmer.getTicket(lockRefOf(lock)),
       /** @param {unknown} to */
       async handOver(to) {
         const [fields] = readReleases({ ...lockRefOf(lock), to: to ?? "" });

@@ -23,7 +23,7 @@ import { isAsking, isShared } from "./claim.js";
  * @param {(claim: AskingClaim, grant: JointGrant) => void} onGrant an input of the machine
  */
 export function createAcquireRequests(
-  { requests, start, inherited, proofs },
+  { requests, start, inherited, confirmer },
   machine,
   loop,
   replies,
@@ -94,7 +94,7 @@ export function createAcquireRequests(
         acquire.promise.then(onSuccess, onFailure);
 
         const wantsTicket = withTicket && !isShared(claim) && !lockNames;
-        if (wantsTicket) acquire.firstTicket = proofs.askBehind(acquire);
+        if (wantsTicket) acquire.firstTicket = confirmer.askBehind(acquire);
         if (message) {
           start("askForLock", { ...lockRefOf(acquire.fields), message }).promise.catch(ignore);
         }

@@ -32,7 +32,7 @@ import { createStepLoop } from "./step-loop.js";
  * @property {import("./grants.js").Grants} grants
  * @property {import("./inherited-locks.js").InheritedLocks} inherited
  * @property {import("./own-tokens.js").OwnTokens} ownTokens
- * @property {ReturnType<typeof import("./proofs.js").createProofs>} proofs
+ * @property {ReturnType<typeof import("./confirmer.js").createConfirmer>} confirmer
  */
 
 /** @param {ClaimParts} parts */

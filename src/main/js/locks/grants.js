@@ -38,7 +38,7 @@ import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import { Acquired, AskedTicket, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
 /** @import * as Api from "../rtm-locks.js" */
-/** @import { FirstTicket } from "./proofs.js" */
+/** @import { FirstTicket } from "./confirmer.js" */
 
 const VALID_MS_PER_SECOND = 1000 * VALID_PART;
 /**
@@ -73,7 +73,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {number} onlineAt when the latest query was sent to which the shard replied that the ttl is not running
  * @property {boolean} hasDeadline
  * @property {boolean} isUnproven the shard is being asked to confirm the grant before the app gets it
- * @property {boolean} isDoubted the shard has not confirmed the grant since the session was resumed
+ * @property {boolean} needsRecheck the shard has not confirmed the grant since the session was resumed
  * @property {AskedTicket} [firstTicket] if the acquire has asked for one
  * @property {AbortController} controller
  * @property {Set<(event: Api.LockWantedEvent) => void>} listeners are told who is waiting for the lock
@@ -112,7 +112,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
    * @type {Map<string, number>}
    */
   const unsubscribed = new Map();
-  let latestProof = 0;
+  let sessionConfirmedAt = 0;
   /** Whether a shard was down at every login of this page so far. If so, the next login may list more locks of the previous page. */
   let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
@@ -211,7 +211,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       if (grant?.lock.fencingToken !== lock.fencingToken) continue;
       if (lock.ownerOnline) grant.onlineAt = Math.max(grant.onlineAt, validFrom);
       if (!(lock.ownerOnline ?? isTtlStopped(grant))) continue;
-      grant.isDoubted = false;
+      grant.needsRecheck = false;
       grant.validFrom = Math.max(grant.validFrom, validFrom);
     }
   };
@@ -237,7 +237,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
    * The time from which a new grant's ttl counts: when its acquire was sent, or a later heartbeat or login that the service has
    * acknowledged.
    */
-  const validFromOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, latestProof));
+  const validFromOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, sessionConfirmedAt));
 
   /** The earliest `validFrom` that leaves a new grant enough validity. */
   const earliestValidFrom = (/** @type {number} */ validMs) =>
@@ -258,7 +258,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     const controller = new AbortController();
     const times = { validMs, validFrom, receivedAt: now(), awayUntil: 0, onlineAt: 0 };
     const hasDeadline = reply.renewable === false;
-    return { lock, ...times, hasDeadline, isUnproven, isDoubted: false, controller, listeners: new Set() };
+    return { lock, ...times, hasDeadline, isUnproven, needsRecheck: false, controller, listeners: new Set() };
   };
 
   /** Ends the lock's grant, unless its fencing token is higher than the given one. @param {GrantRef} lock @param {Ending} ending */
@@ -375,14 +375,14 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       const askLater = () => get(lock) === grant && !isTtlStopped(grant) && askShard(lock).catch(ignore);
       if (grant.firstTicket && !isTtlStopped(grant)) startTimer(askLater, ANSWER_MS);
       if (!grant.isUnproven) return forApp;
-      const onProof = () => {
+      const onAnswer = () => {
         grant.isUnproven = false;
         watch([lock]);
         return forApp;
       };
       const ask = () => askShard(lock, Math.max(sentAt, ends.learnedAt(lock)));
-      const proof = grant.firstTicket?.promise.catch(() => get(lock) === grant && ask()) ?? ask();
-      return proof.then(onProof, onProof);
+      const confirmation = grant.firstTicket?.promise.catch(() => get(lock) === grant && ask()) ?? ask();
+      return confirmation.then(onAnswer, onAnswer);
     },
 
     onWanted(/** @type {Api.LockWantedEvent} */ event) {
@@ -394,9 +394,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      * Extends the grants, because the service has acknowledged a frame that was sent at `sentAt`, which proves that the session was online
      * then.
      */
-    onProof(/** @type {number} */ sentAt) {
-      latestProof = sentAt;
-      extend(locksOf((grant) => !grant.isDoubted), sentAt);
+    onHeartbeatAcknowledged(/** @type {number} */ sentAt) {
+      sessionConfirmedAt = sentAt;
+      extend(locksOf((grant) => !grant.needsRecheck), sentAt);
     },
 
     /**
@@ -404,7 +404,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      * acknowledged heartbeat or login has extended.
      */
     onReconnectWindow(/** @type {number} */ until) {
-      for (const grant of held.values()) if (grant.validFrom >= latestProof) grant.awayUntil = until;
+      for (const grant of held.values()) if (grant.validFrom >= sessionConfirmedAt) grant.awayUntil = until;
     },
 
     /**
@@ -420,14 +420,14 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
         for (const key of locks.map(channelKeyOf)) unsubscribed.set(key, Math.max(now(), unsubscribed.get(key) ?? 0));
         mayInheritMore = !!partial;
       }
-      latestProof = sentAt;
-      for (const grant of held.values()) grant.isDoubted = true;
+      sessionConfirmedAt = sentAt;
+      for (const grant of held.values()) grant.needsRecheck = true;
       confirm(locks, sentAt);
     },
 
     /** Returns the channel's grants that have been unconfirmed since the session was resumed, and are missing from the shard's list. */
     missingIn: (/** @type {Api.ChannelRef} */ channel, /** @type {StatedGrant[]} */ locks) =>
-      locksOf(({ lock, isDoubted }) => isDoubted && channelKeyOf(lock) === channelKeyOf(channel)
+      locksOf(({ lock, needsRecheck }) => needsRecheck && channelKeyOf(lock) === channelKeyOf(channel)
         && !locks.some(({ fencingToken }) => fencingToken === lock.fencingToken)),
 
     /** The grants that are missing from this complete list of the session's grants. */
@@ -437,9 +437,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     },
 
     /** The grants that the next heartbeat will not extend, or will extend too late. */
-    needingProof() {
+    needingConfirmation() {
       const neededUntil = now() + ENOUGH_HEARTBEATS * heartbeatMs();
-      return locksOf((grant) => grant.isDoubted || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));
+      return locksOf((grant) => grant.needsRecheck || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));
     },
 
     halfValidAt: () => firstWithValidityLeft(0.5),

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends a request of the HTTP API to the nodes in turn, until one of them decides it or the time is up. All attempts carry the same
- * idempotency key, so the request takes effect once.
+ * Sends a request of the HTTP API to the nodes in turn, until one of them gives a final answer or the time is up. An answer is final if it
+ * is a result, or an error that a retry cannot change. All attempts carry the same idempotency key, so the request takes effect once.
  *
- * An attempt gets a third of `timeoutMs`. For a request with `waitMs`, silence can mean either a wait in the queue or a frozen node. So
- * the first two silent attempts stay open, while the next ones try the other nodes. All attempts share one place in the queue.
+ * An attempt times out after a third of `timeoutMs`. For a request with `waitMs`, that can mean either a wait in the lock's queue or a
+ * frozen node. So up to two attempts stay open after their timeout, while the next ones try the other nodes. All attempts share one place
+ * in the queue.
  * @format
  */
 import { TIMER_MS_MAX, backoffMs } from "../base/backoff.js";
@@ -30,7 +31,7 @@ import { failureOfError, failureOfStatus } from "./failures.js";
  * @typedef {() => string | undefined | Promise<string | undefined>} GetToken
  * @typedef {(request: ApiRequest, getToken: GetToken) => Promise<Json>} Send
  *
- * @typedef {{ kind: "PROBLEM", error: import("../server.js").RtmError }} Problem
+ * @typedef {{ kind: "PROBLEM", error: import("../server.js").RtmError }} Problem an error response of the API
  * @typedef {Problem | import("./failures.js").Failure} Failure
  * @typedef {{ kind: "RESULT", result: Json } | Failure} Outcome of one attempt
  */
@@ -38,17 +39,16 @@ import { failureOfError, failureOfStatus } from "./failures.js";
 const TIMEOUT_MS = 30_000;
 /** The service remembers an idempotency key for five minutes. */
 const TIMEOUT_MS_MAX = 240_000;
-/** A node that hangs uses up only one such part of the time. */
-const TIMEOUT_PARTS = 3;
+/** The timeout is divided among this many attempts, so that a node that hangs cannot use all of it. */
+const ATTEMPTS_PER_TIMEOUT = 3;
 /** Two, so that one of them holds the place in the queue if the other has reached a frozen node. */
 const WAITING_ATTEMPTS_MAX = 2;
 const PAUSE_MS_FIRST = 100;
 const PAUSE_MS_MAX = 2000;
 
 const NO_CONTENT = 204;
-/** A node checks the token before it looks for the response to an earlier attempt. */
 const TOKEN_STATUSES = [401, 403];
-/** These last for minutes, so only a call that wants to wait tries again. */
+/** These conditions last for minutes, so a request is retried only until its `waitMs` is over. */
 const LASTING_CAUSES = ["GRANTS_PAUSED", "DISK_FULL"];
 const [LOCK_OUTCOME_UNKNOWN, STORAGE_OUTCOME_UNKNOWN] = OUTCOME_UNKNOWN;
 const STORAGE_UNAVAILABLE = -12019;
@@ -59,7 +59,7 @@ const STORAGE_UNAVAILABLE = -12019;
  * @param {number} ms @param {AbortSignal | undefined} appSignal @param {(signal: AbortSignal) => T | Promise<T>} work
  * @returns {Promise<T | undefined>} nothing if the time is up
  */
-async function within(ms, appSignal, work) {
+async function withTimeout(ms, appSignal, work) {
   appSignal?.throwIfAborted();
   const controller = new AbortController();
   const stop = () => controller.abort();
@@ -77,7 +77,7 @@ async function within(ms, appSignal, work) {
 }
 
 /** @param {number} ms @param {AbortSignal | undefined} signal */
-const pause = (ms, signal) => within(ms, signal, () => new Promise(() => {}));
+const pause = (ms, signal) => withTimeout(ms, signal, () => new Promise(() => {}));
 
 /** @param {ApiRequest} request @param {Json} problem @param {Headers} headers */
 function errorOf({ operation }, { errorCode, detail: reason, title: _title, ...detail }, headers) {
@@ -125,7 +125,7 @@ function startAttempt(node, request, getToken, callSignal) {
     isSent: () => isSent,
     stop: () => controller.abort(),
     /** @param {number} ms @returns {Failure} */
-    silenceOf(ms) {
+    timeoutFailure(ms) {
       const reason = `${isSent ? "no response" : "no token from getToken"} within ${Math.round(ms)} ms`;
       return { kind: isSent ? "NO_ANSWER" : "NOT_SENT", reason, cause: new Error(reason) };
     },
@@ -137,16 +137,16 @@ const mayHaveRun = (failure) =>
   failure.kind === "NO_ANSWER" || (failure.kind === "PROBLEM" && OUTCOME_UNKNOWN.includes(failure.error.errorCode));
 
 /** @param {Outcome} outcome */
-const isDecided = (outcome) => outcome.kind === "RESULT" || (outcome.kind === "PROBLEM" && !UNDECIDED.includes(outcome.error.errorCode));
+const isFinal = (outcome) => outcome.kind === "RESULT" || (outcome.kind === "PROBLEM" && !UNDECIDED.includes(outcome.error.errorCode));
 
 /** @param {Failure} failure */
 const reasonOf = (failure) => (failure.kind === "PROBLEM" ? failure.error.reason : failure.reason);
 
-/** @param {ApiRequest} request @param {Failure[]} failures */
+/** A request without an idempotency key is a read, which has no effect. @param {ApiRequest} request @param {Failure[]} failures */
 const mayHaveTakenEffect = ({ idempotencyKey }, failures) => !!idempotencyKey && failures.some(mayHaveRun);
 
-/** The error of a request that no node has decided. @param {ApiRequest} request @param {Failure[]} failures */
-function undecided(request, failures) {
+/** The error of a request that has got no final answer. @param {ApiRequest} request @param {Failure[]} failures */
+function giveUpError(request, failures) {
   const { operation, idempotencyKey } = request;
   const last = failures[failures.length - 1];
   const cause = last.kind === "PROBLEM" ? last.error : last.cause;
@@ -170,18 +170,22 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
   const nodes = nodeUrlsOf(url);
   requireInteger("timeoutMs", timeoutMs, 1);
   if (timeoutMs > TIMEOUT_MS_MAX) throw new TypeError(`'timeoutMs' must be at most ${TIMEOUT_MS_MAX}, but is ${timeoutMs}`);
-  const partMs = timeoutMs / TIMEOUT_PARTS;
+  const attemptMsMax = timeoutMs / ATTEMPTS_PER_TIMEOUT;
   /** The node with which the next request begins. */
   let preferred = 0;
-  const avoid = (/** @type {number} */ index) => void (preferred === index && (preferred = (index + 1) % nodes.length));
+
+  /** Makes later requests begin with the next node, if they would have begun with this one. @param {number} index */
+  function avoid(index) {
+    if (preferred === index) preferred = (index + 1) % nodes.length;
+  }
 
   /**
-   * Makes attempts until one decides the request, which is passed to `decide`. Rejects if it gives up.
+   * Makes attempts until one gets a final answer, and passes that to `onFinal`. Rejects if it gives up.
    * @param {ApiRequest} request @param {GetToken} getToken @param {AbortSignal} signal ends all attempts
-   * @param {Failure[]} failures collects the attempts that have not decided the request
-   * @param {(decision: { index: number, outcome: Outcome }) => void} decide
+   * @param {Failure[]} failures collects the attempts that have got no final answer
+   * @param {(answer: { index: number, outcome: Outcome }) => void} onFinal
    */
-  async function tryNodes(request, getToken, signal, failures, decide) {
+  async function tryNodes(request, getToken, signal, failures, onFinal) {
     const waitEndsAt = performance.now() + request.waitMs;
     const leftMs = () => waitEndsAt + timeoutMs - performance.now();
     const first = preferred;
@@ -189,23 +193,24 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
     for (;;) {
       signal.throwIfAborted();
       const index = (first + failures.length) % nodes.length;
-      const attemptMs = Math.min(leftMs(), partMs);
+      const attemptMs = Math.min(leftMs(), attemptMsMax);
       const attempt = startAttempt(nodes[index], request, getToken, signal);
-      const answer = await within(attemptMs, signal, () => attempt.outcome).catch((error) => {
-        // The app's own time limit may be too short for any attempt to run out of time.
+      const answer = await withTimeout(attemptMs, signal, () => attempt.outcome).catch((error) => {
+        // An app that always aborts before the attempt times out would otherwise never get away from a frozen node.
         if (request.signal?.aborted && attempt.isSent()) avoid(index);
         throw error;
       });
-      if (answer?.kind === "RESULT" || (answer && isDecided(answer))) return decide({ index, outcome: answer });
+      // The test for "RESULT" only narrows the type of `answer`.
+      if (answer?.kind === "RESULT" || (answer && isFinal(answer))) return onFinal({ index, outcome: answer });
 
       const mayBeWaiting = !answer && attempt.isSent() && request.waitMs > 0;
       if (mayBeWaiting && waitingAttempts < WAITING_ATTEMPTS_MAX) {
         waitingAttempts++;
-        attempt.outcome.then((outcome) => (isDecided(outcome) ? decide({ index, outcome }) : waitingAttempts--), ignore);
+        attempt.outcome.then((outcome) => (isFinal(outcome) ? onFinal({ index, outcome }) : waitingAttempts--), ignore);
       } else {
         attempt.stop();
       }
-      const failure = answer ?? attempt.silenceOf(attemptMs);
+      const failure = answer ?? attempt.timeoutFailure(attemptMs);
       failures.push(failure);
       avoid(index);
 
@@ -213,13 +218,14 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
       const isRoundOver = Number.isInteger(rounds);
       const backoff = isRoundOver ? backoffMs(PAUSE_MS_FIRST, rounds - 1, PAUSE_MS_MAX) * (0.5 + Math.random() / 2) : 0;
       const pauseMs = Math.max(backoff, (failure.kind === "PROBLEM" && failure.error.retryAfterMs) || 0);
-      const isHopeless = isRoundOver && failures.every(({ kind }) => kind === "TURNED_AWAY");
-      const isLasting = failure.kind === "PROBLEM" && LASTING_CAUSES.includes(causeOf(failure.error));
-      // An attempt without the time to get its answer would only make the outcome unknown.
-      const isTimeUp = leftMs() < pauseMs + Math.min(PAUSE_MS_MAX, partMs) / 2;
+      const noUrlReachesApi = isRoundOver && failures.every(({ kind }) => kind === "TURNED_AWAY");
+      const hasLastingCause = failure.kind === "PROBLEM" && LASTING_CAUSES.includes(causeOf(failure.error));
+      // Do not start an attempt that has too little time to get its answer: it would only make the outcome unknown.
+      const isTimeUp = leftMs() < pauseMs + Math.min(PAUSE_MS_MAX, attemptMsMax) / 2;
       // An attempt that is still open may get its answer until the end.
       if (isTimeUp && waitingAttempts) await pause(leftMs(), signal);
-      if (isHopeless || isTimeUp || (isLasting && performance.now() >= waitEndsAt)) throw undecided(request, failures);
+      const isWaitOver = performance.now() >= waitEndsAt;
+      if (noUrlReachesApi || isTimeUp || (hasLastingCause && isWaitOver)) throw giveUpError(request, failures);
       await pause(pauseMs, signal);
     }
   }
@@ -230,12 +236,14 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
     /** @type {Failure[]} */
     const failures = [];
     /** @type {Promise<{ index: number, outcome: Outcome }>} */
-    const decision = new Promise((resolve, reject) => tryNodes(request, getToken, signal, failures, resolve).catch(reject));
-    const { index, outcome } = await decision.finally(() => ended.abort());
+    const finalAnswer = new Promise((resolve, reject) => tryNodes(request, getToken, signal, failures, resolve).catch(reject));
+    const { index, outcome } = await finalAnswer.finally(() => ended.abort());
     preferred = index;
     if (outcome.kind === "RESULT") return outcome.result;
     const { error } = /** @type {Problem} */ (outcome);
-    const hidesEarlierAttempt = TOKEN_STATUSES.includes(Object(error.detail).status) && mayHaveTakenEffect(request, failures);
-    throw hidesEarlierAttempt ? undecided(request, [...failures, outcome]) : error;
+    // A node checks the token before it looks up the idempotency key, so a refused token says nothing about earlier attempts.
+    const isTokenRefused = TOKEN_STATUSES.includes(Object(error.detail).status);
+    const isOutcomeUnknown = isTokenRefused && mayHaveTakenEffect(request, failures);
+    throw isOutcomeUnknown ? giveUpError(request, [...failures, outcome]) : error;
   };
 }

@@ -20,7 +20,7 @@ import { createClaims } from "../locks/claims.js";
 import { createGrants } from "../locks/grants.js";
 import { createInheritedLocks } from "../locks/inherited-locks.js";
 import { createOwnTokens } from "../locks/own-tokens.js";
-import { createProofs } from "../locks/proofs.js";
+import { createConfirmer } from "../locks/confirmer.js";
 import { createWriters } from "../locks/writers.js";
 import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
@@ -105,18 +105,18 @@ export function createSession(options, emit) {
   });
   const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
-  /** @type {import("../transport/failover.js").Stakes} */
-  const stakes = {
+  /** @type {import("../transport/failover.js").FailoverSession} */
+  const failoverSession = {
     hasLocks,
     halfValidAt: () => grants.halfValidAt(),
     validUntil: () => grants.validUntil(),
-    askForProofs: () => proofs.askForProofs(),
+    confirmGrants: () => confirmer.confirmGrants(),
     roundTripMs: () => requests.roundTripMs(),
   };
   /** @type {ReturnType<typeof createEarlyRequests>} */
   const early = createEarlyRequests(() => requests);
   const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, onLoginRefused: early.onRefused, mayOrphanLocks };
-  const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
+  const connection = createConnection(options, { ...loginHooks, token, isUrgent, failoverSession, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
   const reportedLosses = createReportedLosses();
@@ -135,12 +135,14 @@ export function createSession(options, emit) {
     heartbeatMs: () => loginReply?.heartbeatMs ?? 0,
     roundTripMs: requests.roundTripMs,
     isLoginPartial,
-    askShard: (lock, earliest) => proofs.askShard(lock, earliest),
+    askShard: (lock, earliest) => confirmer.askShard(lock, earliest),
     isLeaving: (lock) => claims.isHandingOver(lock) || lifecycle.isAdopted(),
     acquiresOf: requests.sentAcquiresOf,
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
-  const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
+  const confirmer = createConfirmer({
+    connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel),
+  });
   const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep), onUnclaimed });
   /** @type {import("./backlog.js").Backlog} */
   const backlog = createBacklog({
@@ -153,7 +155,7 @@ export function createSession(options, emit) {
     isEnded: () => isEnded,
   });
   /** @type {import("../locks/claims.js").Claims} */
-  const claims = createClaims({ backlog, requests, start, grants, inherited, ownTokens, proofs });
+  const claims = createClaims({ backlog, requests, start, grants, inherited, ownTokens, confirmer });
   listeners.authorized.add(claims.onAuthorized);
   const subscriptions = createSubscriptions({
     start,
@@ -283,7 +285,7 @@ export function createSession(options, emit) {
     const unanswered = early.onLogin();
     if (!loginReply) askAnew(unanswered);
     token.onLogin();
-    proofs.onLogin(sentAt);
+    confirmer.onLogin(sentAt);
     storedSession.keep(reply.resumeToken);
     lifecycle.listenLast();
     grants.check();
@@ -445,7 +447,7 @@ export function createSession(options, emit) {
     grants.check();
     if (message.event === "heartbeat") {
       inherited.onHeld(message.held);
-      proofs.onHeartbeat(message);
+      confirmer.onHeartbeat(message);
       if (!isLoginPartial()) forgetUnusedLocks();
       lifecycle.listenLast();
     } else if (message.event === "lock") {

@@ -64,7 +64,7 @@ const BACKLOG_MS = 1000;
  * @property {{ discard: () => boolean, isFresh: () => boolean, onTimeout: () => void }} token the login token; it is fresh if it has
  *   just come from `getToken`, so that fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
- * @property {import("./failover.js").Stakes} stakes
+ * @property {import("./failover.js").FailoverSession} failoverSession
  * @property {() => void} onLoginRefused
  * @property {() => boolean} mayOrphanLocks whether the socket may have acquired locks for a session that has no resume token yet
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
@@ -113,7 +113,7 @@ export function createConnection(options, hooks) {
   const isLoggedIn = () => history.loggedInAt !== undefined;
   const setting = () => ({ urls, suspendAfterMs, now: now(), random: Math.random });
 
-  const failover = createFailover(hooks.stakes, { urls, isLoggedIn, openSpare, closeSpare });
+  const failover = createFailover(hooks.failoverSession, { urls, isLoggedIn, openSpare, closeSpare });
   const failures = createLoginFailures(hooks.token);
   const fallback = createFallback(options, (cause) => {
     // End any WebSocket attempt in progress, even one that began during the diagnosis. If another is scheduled, make it now.
@@ -414,7 +414,7 @@ export function createConnection(options, hooks) {
      */
     hurry() {
       if (isYielding) connect();
-      if (isLoggedIn()) failover.reviewSoon();
+      if (isLoggedIn()) failover.checkSoon();
     },
 
     /** Sends a frame, and returns whether it did. Nothing is sent before the login is answered. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides when a client tries another node (protocol/sessions.md#failover). The client opens a spare socket beside its current one, so it
- * loses nothing if the node was only slow. The Java client has the same rule in `Failover`.
+ * loses nothing if the node was only slow. The Java client has the same rule in `Failover`, whose comment also lists the timeouts.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -22,23 +22,25 @@ import { now, since, startTimer } from "../base/clock.js";
  * A client that has or wants a lock tries another node once a heartbeat is this late. It is also the minimum time that any client stays at
  * a node after its login.
  */
-const LATE_MS = 2500;
+const HEARTBEAT_LATE_MS = 2500;
 /**
  * How long the spare (the second socket, opened for failover) waits before it logs in. If the current node had only stalled, its delayed
  * frames may arrive just as the spare opens, and the session then need not move.
  */
 const GRACE_MS = 250;
 /**
- * How long a socket that is being tested may stay silent, in addition to a round trip. A socket that is merely slow still wins, because its
- * reply needs one round trip and the spare needs several.
+ * How long a socket that is being tested may stay silent, in addition to a round trip. A socket that is merely slow is still kept, because
+ * its reply needs one round trip and the spare needs several.
  */
-const TEST_MS = 1000;
-/** The base timeout of an attempt: its minimum, its maximum on a slow network or at a busy node, and its maximum in a long outage. */
+const SOCKET_TEST_MS = 1000;
+/** The minimum of the base timeout, from which the timeouts for opening a socket and for logging in are derived. */
 const BASE_TIMEOUT_MS = 500;
+/** The maximum of the base timeout on a slow network or at a busy node. */
 const SLOW_TIMEOUT_MS = 2000;
+/** The maximum of the base timeout in a long outage. */
 const OUTAGE_TIMEOUT_MS = 10_000;
-/** If moving to another node takes longer than this, the client assumes an outage. */
-const MOVE_MS = 5000;
+/** If a failover takes longer than this, the client assumes an outage. */
+const OUTAGE_AFTER_MS = 5000;
 const LOGIN_TIMEOUT_FACTOR = 4;
 /** The round trips that an attempt needs for the name lookup, TCP, TLS and the upgrade. */
 const ROUND_TRIPS_PER_TIMEOUT = 5;
@@ -46,30 +48,35 @@ const ROUND_TRIPS_PER_TIMEOUT = 5;
  * How long after a frame the client recomputes when to fail over, because the frame may have changed its grants. One check covers all
  * frames that arrive in that time.
  */
-const REVIEW_MS = 1000;
+const CHECK_DELAY_MS = 1000;
 
 /**
- * @typedef {object} Stakes
+ * What the failover needs from the session.
+ * @typedef {object} FailoverSession
  * @property {() => number} halfValidAt when the first grant has only half of its validity left
  * @property {() => number} validUntil when the first grant ends
  * @property {() => boolean} hasLocks whether the client has or wants a lock
- * @property {() => void} askForProofs asks the shards about the grants that are running out
+ * @property {() => void} confirmGrants asks the shards about the grants that are running out
  * @property {() => number} roundTripMs
  *
- * @param {Stakes} stakes
+ * @param {FailoverSession} session
  * @param {{ urls: string[], isLoggedIn: () => boolean, openSpare: () => void, closeSpare: () => void }} connection
  */
-export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare }) {
-  const { halfValidAt, validUntil, hasLocks, askForProofs, roundTripMs } = stakes;
+export function createFailover(session, { urls, isLoggedIn, openSpare, closeSpare }) {
+  const { halfValidAt, validUntil, hasLocks, confirmGrants, roundTripMs } = session;
   let login = { at: 0, tookMs: 0, heartbeatMs: 0, offlineAfterMs: 0 };
+  /** The window over which a node with many clients wants them to spread their reconnects, from its latest heartbeat. */
   let spreadMs = 0;
   /** A random delay of up to `spreadMs`. A client without locks waits this much longer, so that owners and waiters move first. */
-  let yieldMs = 0;
+  let jitterMs = 0;
   let hasQuorum = true;
   /** The time of the latest heartbeat in which the node reported a quorum, or of the login. */
   let quorumAt = 0;
-  /** Like `quorumAt`, but any later frame counts too. On a slow network, the next heartbeat may be queued behind many other frames. */
-  let servedAt = 0;
+  /**
+   * The node's latest sign of life. While it has a quorum, any frame counts, because on a slow network the next heartbeat may be queued
+   * behind many other frames.
+   */
+  let signOfLifeAt = 0;
   let isCommitted = false;
   let overdueSince = Infinity;
   let attemptAt = 0;
@@ -78,35 +85,38 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   let hungMs = 0;
   let nextAttemptAt = 0;
   /** Set while the spare socket is open and waiting to log in. Calling it sends the login. @type {(() => void) | undefined} */
-  let logIn;
+  let pendingLogin;
   /** Set while the socket is being tested. @type {{ silentSince: number } | undefined} */
   let socketTest;
-  let reviewAt = Infinity;
+  let checkAt = Infinity;
   /** @type {Timer} */
   let timer;
 
   /**
-   * This many heartbeat intervals after the session was last served, if it has something to lose. A disconnected waiter keeps its place for
-   * a ttl that it does not know. It therefore acts like the owner of a grant with the default ttl, which is two intervals.
+   * The time this many heartbeat intervals after the node's latest sign of life; never, unless the client has or wants a lock. A
+   * disconnected waiter keeps its place for a ttl that it does not know, so it assumes the default ttl, which is two intervals.
    * @param {number} heartbeats
    */
-  const afterLastServed = (heartbeats) => (login.heartbeatMs && hasLocks() ? servedAt + heartbeats * login.heartbeatMs : Infinity);
+  const afterSignOfLife = (heartbeats) => (login.heartbeatMs && hasLocks() ? signOfLifeAt + heartbeats * login.heartbeatMs : Infinity);
 
-  const dueAt = () => {
-    if (!isLoggedIn()) return Math.min(halfValidAt(), afterLastServed(1));
+  /** When the node becomes overdue, so that a spare must be opened. */
+  const overdueAt = () => {
+    if (!isLoggedIn()) return Math.min(halfValidAt(), afterSignOfLife(1));
     if (isCommitted) return -Infinity;
-    const patienceMs = hasLocks() ? login.heartbeatMs + LATE_MS : login.offlineAfterMs + yieldMs;
-    const testFailsAt = socketTest ? socketTest.silentSince + TEST_MS + roundTripMs() : Infinity;
-    return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs, testFailsAt));
+    const silenceMsMax = hasLocks() ? login.heartbeatMs + HEARTBEAT_LATE_MS : login.offlineAfterMs + jitterMs;
+    const testFailsAt = socketTest ? socketTest.silentSince + SOCKET_TEST_MS + roundTripMs() : Infinity;
+    return Math.max(login.at + HEARTBEAT_LATE_MS, Math.min(halfValidAt(), signOfLifeAt + silenceMsMax, testFailsAt));
   };
 
-  /** @param {number} lineShare how much of the time to connect the timeout has to cover */
-  const baseTimeoutMs = (lineShare = 1) => {
+  /** @param {number} connectFraction the fraction of the estimated time to connect that the timeout has to cover */
+  const baseTimeoutMs = (connectFraction = 1) => {
     // Estimate the time to connect from the last login and from a recent round trip. Either may include a stall, so take the lower
-    // estimate. Before the first reply, only the login's duration is known.
-    const lineMs = Math.min(SLOW_TIMEOUT_MS, 2 * login.tookMs, ROUND_TRIPS_PER_TIMEOUT * roundTripMs() || Infinity);
-    const slowMs = hasLocks() ? Math.min(SLOW_TIMEOUT_MS, Math.max(lineShare * lineMs, spreadMs / 2)) : SLOW_TIMEOUT_MS;
-    return Math.max(BASE_TIMEOUT_MS, slowMs, Math.min(OUTAGE_TIMEOUT_MS, (since(overdueSince) - MOVE_MS) / 2));
+    // estimate. Before the first reply, only the login's duration is known, and the round trip is 0.
+    const roundTripsMs = ROUND_TRIPS_PER_TIMEOUT * roundTripMs();
+    const connectMs = Math.min(SLOW_TIMEOUT_MS, 2 * login.tookMs, roundTripsMs || Infinity);
+    const slowMs = hasLocks() ? Math.min(SLOW_TIMEOUT_MS, Math.max(connectFraction * connectMs, spreadMs / 2)) : SLOW_TIMEOUT_MS;
+    const outageMs = since(overdueSince) - OUTAGE_AFTER_MS;
+    return Math.max(BASE_TIMEOUT_MS, slowMs, Math.min(OUTAGE_TIMEOUT_MS, outageMs / 2));
   };
 
   /**
@@ -114,59 +124,64 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
    * doubles, because the network may be slower than measured. The doubled time is capped at half of the time until a grant or wait ends
    * or the session goes offline, which leaves time for another attempt if this one reaches a dead node.
    */
-  const grownMs = () => {
-    if (hungMs < SLOW_TIMEOUT_MS) return hungMs && SLOW_TIMEOUT_MS;
-    const placeLostAt = afterLastServed(2) > now() ? afterLastServed(2) : Infinity;
-    const leftMs = Math.min(validUntil(), isLoggedIn() ? servedAt + login.offlineAfterMs : placeLostAt) - now();
+  const backoffTimeoutMs = () => {
+    if (hungMs === 0) return 0;
+    if (hungMs < SLOW_TIMEOUT_MS) return SLOW_TIMEOUT_MS;
+    const placeLostAt = afterSignOfLife(2) > now() ? afterSignOfLife(2) : Infinity;
+    const leftMs = Math.min(validUntil(), isLoggedIn() ? signOfLifeAt + login.offlineAfterMs : placeLostAt) - now();
     return Math.min(OUTAGE_TIMEOUT_MS, 2 * hungMs, leftMs / 2);
   };
 
   const stop = () => {
     clearTimeout(timer);
-    reviewAt = Infinity;
+    checkAt = Infinity;
   };
 
-  const reviewBy = (/** @type {number} */ moment) => {
-    if (moment >= reviewAt) return;
+  /** Makes sure that `check` runs no later than this moment. */
+  const checkBy = (/** @type {number} */ moment) => {
+    if (moment >= checkAt) return;
     stop();
-    reviewAt = moment;
-    timer = startTimer(review, Math.ceil(moment - now()));
+    checkAt = moment;
+    timer = startTimer(check, Math.ceil(moment - now()));
   };
 
-  /** @param {number} ms @param {() => void} [thenLogIn] runs after the delay; by default, another spare is opened */
-  const wait = (ms, thenLogIn) => {
-    logIn = thenLogIn;
+  /** @param {number} ms @param {() => void} [sendLogin] runs after the delay; by default, another spare is opened */
+  const scheduleAttempt = (ms, sendLogin) => {
+    pendingLogin = sendLogin;
     nextAttemptAt = now() + ms;
-    reviewBy(nextAttemptAt);
+    checkBy(nextAttemptAt);
   };
 
-  const endMove = () => {
+  const endFailover = () => {
     overdueSince = Infinity;
     isOpening = false;
     hungMs = 0;
   };
 
-  function review() {
+  /** Closes the spare if the node is not overdue. Otherwise takes the next step when it is due: opens a spare, or logs in on it. */
+  function check() {
     stop();
-    const moment = dueAt();
+    const moment = overdueAt();
     if (now() < moment) {
+      // If this ends a failover, the timeout of its spare must not delay the next one.
       nextAttemptAt = Math.min(nextAttemptAt, overdueSince);
-      endMove();
-      logIn = undefined;
+      endFailover();
+      pendingLogin = undefined;
       closeSpare();
-      return reviewBy(moment);
+      return checkBy(moment);
     }
     overdueSince = Math.min(overdueSince, now());
-    if (now() < nextAttemptAt) return reviewBy(nextAttemptAt);
+    if (now() < nextAttemptAt) return checkBy(nextAttemptAt);
     if (isOpening) hungMs = Math.max(hungMs, since(attemptAt));
-    (logIn ?? openSpare)();
+    if (pendingLogin) pendingLogin();
+    else openSpare();
   }
 
-  const reviewSoon = () => reviewBy(now() + REVIEW_MS);
+  const checkSoon = () => checkBy(now() + CHECK_DELAY_MS);
 
   return {
     stop,
-    reviewSoon,
+    checkSoon,
     spreadMs: () => spreadMs,
     /**
      * Whether a login has been sent on a second socket while the current one is still logged in, so that the session may move at any time.
@@ -174,8 +189,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     isCommitted: () => isCommitted && isLoggedIn(),
 
     /**
-     * Tests the socket after a change of network, which can leave it open but dead. Other frames only postpone the verdict, because they
-     * may have arrived before the change.
+     * Tests the socket after a change of network, which can leave it open but dead. Only the reply passes the test. Other frames just
+     * restart its timeout, because they may have arrived before the change.
      * @param {Promise<unknown>} reply of a request that has just been sent
      */
     testSocket(reply) {
@@ -185,7 +200,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
       };
       socketTest = test;
       reply.then(endTest, endTest);
-      reviewSoon();
+      checkSoon();
     },
 
     /**
@@ -195,7 +210,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     onAttempt() {
       attemptAt = now();
       isOpening = true;
-      wait(Math.max(Math.min(2, urls.length) * baseTimeoutMs(), grownMs()));
+      const factor = Math.min(2, urls.length);
+      scheduleAttempt(Math.max(factor * baseTimeoutMs(), backoffTimeoutMs()));
     },
 
     /**
@@ -204,12 +220,12 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
      */
     onOpen() {
       isOpening = false;
-      wait(LOGIN_TIMEOUT_FACTOR * SLOW_TIMEOUT_MS);
+      scheduleAttempt(LOGIN_TIMEOUT_FACTOR * SLOW_TIMEOUT_MS);
     },
 
     onSpareFailed() {
       isOpening = false;
-      wait(baseTimeoutMs() - since(attemptAt));
+      scheduleAttempt(baseTimeoutMs() - since(attemptAt));
     },
 
     /**
@@ -217,34 +233,42 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
      * from a stall or an election, its reply extends them sooner than a heartbeat would, and the session need not move.
      */
     onSpareReady(/** @type {() => void} */ sendLogin) {
-      if (isLoggedIn()) askForProofs();
-      wait(GRACE_MS, sendLogin);
+      if (isLoggedIn()) confirmGrants();
+      scheduleAttempt(GRACE_MS, sendLogin);
     },
 
-    /** Without a grant, a slow line stretches this wait only half as much, so that a waiter can try two frozen nodes and keep its place. */
+    /**
+     * Starts the timeout for the login. For a client without a grant, a slow network lengthens it only half as much, so that a waiter has
+     * time to try two frozen nodes before it loses its place in the queue.
+     */
     onLoginSent() {
       isCommitted = true;
-      wait(LOGIN_TIMEOUT_FACTOR * baseTimeoutMs(validUntil() < Infinity ? 1 : 1 / 2));
+      const hasGrant = validUntil() < Infinity;
+      scheduleAttempt(LOGIN_TIMEOUT_FACTOR * baseTimeoutMs(hasGrant ? 1 : 1 / 2));
     },
 
     onLogin(/** @type {WireLoginReply} */ { heartbeatMs, offlineAfterMs }, /** @type {number} */ startedAt) {
       login = { at: now(), tookMs: since(startedAt), heartbeatMs, offlineAfterMs };
-      quorumAt = servedAt = now();
+      quorumAt = signOfLifeAt = now();
       hasQuorum = true;
       isCommitted = false;
       socketTest = undefined;
-      endMove();
-      wait(REVIEW_MS);
+      endFailover();
+      scheduleAttempt(CHECK_DELAY_MS);
     },
 
     onFrame(/** @type {Json} */ frame) {
       if (frame.event === "heartbeat") {
-        ({ quorum: hasQuorum, spreadMs = 0 } = frame);
-        if (hasQuorum) [quorumAt, yieldMs] = [now(), spreadMs && spreadMs * Math.random()];
+        hasQuorum = frame.quorum;
+        spreadMs = frame.spreadMs ?? 0;
+        if (hasQuorum) {
+          quorumAt = now();
+          jitterMs = spreadMs ? spreadMs * Math.random() : 0;
+        }
       }
-      servedAt = hasQuorum ? now() : quorumAt;
+      signOfLifeAt = hasQuorum ? now() : quorumAt;
       if (socketTest) socketTest.silentSince = now();
-      reviewSoon();
+      checkSoon();
     },
   };
 }

@@ -107,7 +107,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {(error: unknown) => void} reject
  * @property {AcquireOptions["onWaiting"]} [onWaiting]
  * @property {AcquireOptions["onWanted"]} [onWanted]
- * @property {import("../locks/proofs.js").FirstTicket} [firstTicket]
+ * @property {import("../locks/confirmer.js").FirstTicket} [firstTicket]
  * @property {(reply: Json, request: Request) => unknown} [onReply] runs before any later frame; the promise resolves to its value
  * @property {(request: Request) => void} [onRefusal] runs before any later frame
  * @property {(reply: Json, request: Request) => void} [onEarlyGrant] gets a grant that came out of turn, before the acquire is repeated

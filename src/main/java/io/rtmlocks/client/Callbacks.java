@@ -7,8 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the application's listeners and completes its futures, on the executor that it has chosen or else on the client's callback threads.
- * Only a callback thread hands a task to that executor, so the event loop is safe from one that blocks or runs tasks directly. Thread-safe.
+ * Runs the application's listeners and completes its futures. It uses the application's executor if there is one, and otherwise the
+ * client's callback threads ({@link EventLoop#users}). The event loop never calls the application's executor itself, because that executor
+ * might block, or run the task on the calling thread. Thread-safe.
  */
 final class Callbacks {
     /** A future that the application gets. It completes on the application's executor, unless a blocking call waits for it. */
@@ -19,7 +20,7 @@ final class Callbacks {
             this.source = source;
         }
 
-        /** For a blocking call, whose thread may be the one that the executor needs. */
+        /** Completes this future without the executor, because a blocking call may be occupying the executor's only thread. */
         void bypassExecutor() {
             var _ = source.whenComplete((value, failure) -> Scheduler.complete(this, value, failure));
         }
@@ -54,10 +55,11 @@ final class Callbacks {
     }
 
     /**
-     * For a stage that runs the application's code after a {@linkplain #deliver delivered} future. If that future completes before the
-     * stage is added, the code would otherwise run on the thread that adds it, and could block it.
+     * Returns an executor that never runs a task on the current thread. Use it for a stage that runs the application's code after a
+     * {@linkplain #deliver delivered} future. If that future is already complete, the code would otherwise block the thread that adds the
+     * stage.
      */
-    Executor outsideCurrentCall() {
+    Executor offCurrentThread() {
         Thread caller = Thread.currentThread();
         return task -> {
             if (Thread.currentThread().equals(caller)) {
@@ -84,10 +86,10 @@ final class Callbacks {
 
     /** Calls one of the application's listeners without waiting for earlier listener calls, which may be blocked. */
     void callListenerAtOnce(Runnable listener) {
-        var _ = logged(CompletableFuture.runAsync(listener, this::executeLater));
+        var _ = logFailure(CompletableFuture.runAsync(listener, this::executeLater));
     }
 
-    private static CompletableFuture<Void> logged(CompletableFuture<Void> call) {
+    private static CompletableFuture<Void> logFailure(CompletableFuture<Void> call) {
         return call.exceptionally(failure -> {
             LOG.log(System.Logger.Level.ERROR, "a listener failed", failure);
             return null;
@@ -99,7 +101,7 @@ final class Callbacks {
 
         @Override
         public synchronized void execute(Runnable listener) {
-            lastCall = logged(lastCall.thenRunAsync(listener, Callbacks.this::executeLater));
+            lastCall = logFailure(lastCall.thenRunAsync(listener, Callbacks.this::executeLater));
         }
     }
 }

@@ -119,7 +119,7 @@ final class Connection {
     boolean send(String text) {
         if (isLoggedIn() && current != null && current.socket != null) {
             current.socket.send(text);
-            failover.reviewSoon();
+            failover.checkSoon();
             return true;
         }
         return false;

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
  * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the timeout keeps
- * doubling as far as {@link #grownMillis} allows. With the default ttl, an owner keeps its grant on a new network with round trips of up to
- * 600 ms, or about 300 ms if the first 2 s attempt is wasted on a dead node.
+ * doubling as far as {@link #backoffTimeoutMillis} allows. With the default ttl, an owner keeps its grant on a new network with round trips
+ * of up to 600 ms, or about 300 ms if the first 2 s attempt is wasted on a dead node.
  *
  * <p>The default ttl leaves an owner time for about nine attempts if they are refused, five if the connection never opens, or three if the
  * login hangs. Over the HTTP transport, an attempt that reaches a dead machine hangs at the login.
@@ -53,7 +53,7 @@ final class Failover {
      * How late a heartbeat may be before a client that owns or wants a lock tries another node. Also the minimum time between a login and
      * the next failover.
      */
-    private static final long LATE_MILLIS = 2_500;
+    private static final long HEARTBEAT_LATE_MILLIS = 2_500;
 
     /**
      * The delay between opening the spare and logging in on it. A node that recovers from a stall accepts the spare and answers on the old
@@ -67,7 +67,7 @@ final class Failover {
     private static final long OUTAGE_TIMEOUT_MILLIS = 10_000;
 
     /** A failover that takes longer than this is treated as an outage, and its attempts become less frequent. */
-    private static final long MOVE_MILLIS = 5_000;
+    private static final long OUTAGE_AFTER_MILLIS = 5_000;
 
     private static final int LOGIN_TIMEOUT_FACTOR = 4;
 
@@ -75,7 +75,7 @@ final class Failover {
     private static final int ROUND_TRIPS_PER_TIMEOUT = 5;
 
     /** Any frame can change when a failover is due. That time is recomputed after this delay, so that many frames cause one check. */
-    private static final long REVIEW_MILLIS = 1_000;
+    private static final long CHECK_DELAY_MILLIS = 1_000;
 
     private record Login(long atMillis, long tookMillis, long heartbeatMillis, long offlineAfterMillis) {}
 
@@ -86,7 +86,7 @@ final class Failover {
     private long spreadMillis;
 
     /** A random delay below {@code spreadMillis}. A client without locks adds it to its failover time, so that owners move first. */
-    private long yieldMillis;
+    private long jitterMillis;
 
     private boolean hasQuorum;
 
@@ -94,10 +94,10 @@ final class Failover {
     private long quorumMillis;
 
     /**
-     * When the node last showed that it serves the session. While it has a quorum, any frame counts, because on a slow network the next
+     * The time of the node's latest sign of life. While it has a quorum, any frame counts, because on a slow network the next
      * heartbeat may be queued behind many other frames.
      */
-    private long servedMillis;
+    private long signOfLifeMillis;
 
     private boolean isCommitted;
     private long overdueSinceMillis = NEVER;
@@ -110,10 +110,10 @@ final class Failover {
     private long nextAttemptMillis;
 
     /** Sends the login on the spare socket; null unless a spare is open and waiting to log in. */
-    private @Nullable Runnable logIn;
+    private @Nullable Runnable pendingLogin;
 
-    private long reviewMillis = NEVER;
-    private Runnable cancelReview = () -> {};
+    private long checkAtMillis = NEVER;
+    private Runnable cancelCheck = () -> {};
 
     Failover(EventLoop loop, SessionProtocol session, Connection connection) {
         this.loop = loop;
@@ -133,13 +133,13 @@ final class Failover {
     void onAttempt(int urlCount) {
         attemptMillis = loop.nowMillis();
         isOpening = true;
-        waitFor(Math.max(Math.min(2, urlCount) * baseTimeoutMillis(), grownMillis()), null);
+        scheduleAttempt(Math.max(Math.min(2, urlCount) * baseTimeoutMillis(), backoffTimeoutMillis()), null);
     }
 
     /** Allows a long time for getting the login token once the socket is open, because trying another socket would not speed that up. */
     void onOpen() {
         isOpening = false;
-        waitFor(LOGIN_TIMEOUT_FACTOR * SLOW_TIMEOUT_MILLIS, null);
+        scheduleAttempt(LOGIN_TIMEOUT_FACTOR * SLOW_TIMEOUT_MILLIS, null);
     }
 
     /**
@@ -148,19 +148,20 @@ final class Failover {
      */
     void onSpareReady(Runnable sendLogin) {
         if (connection.isLoggedIn()) {
-            session.locks().confirmDoubted();
+            session.locks().confirmGrants();
         }
-        waitFor(GRACE_MILLIS, sendLogin);
+        scheduleAttempt(GRACE_MILLIS, sendLogin);
     }
 
     void onSpareFailed() {
         isOpening = false;
-        waitFor(attemptMillis + baseTimeoutMillis() - loop.nowMillis(), null);
+        scheduleAttempt(attemptMillis + baseTimeoutMillis() - loop.nowMillis(), null);
     }
 
     void onLoginSent() {
         isCommitted = true;
-        waitFor(LOGIN_TIMEOUT_FACTOR * baseTimeoutMillis(session.locks().validUntilMillis() == NEVER ? 0.5 : 1), null);
+        scheduleAttempt(
+                LOGIN_TIMEOUT_FACTOR * baseTimeoutMillis(session.locks().validUntilMillis() == NEVER ? 0.5 : 1), null);
     }
 
     void onLogin(Frame reply, long startedMillis) {
@@ -168,11 +169,11 @@ final class Failover {
         login = new Login(
                 nowMillis, nowMillis - startedMillis, reply.number("heartbeatMs"), reply.number("offlineAfterMs"));
         quorumMillis = nowMillis;
-        servedMillis = nowMillis;
+        signOfLifeMillis = nowMillis;
         hasQuorum = true;
         isCommitted = false;
-        endMove();
-        waitFor(REVIEW_MILLIS, null);
+        endFailover();
+        scheduleAttempt(CHECK_DELAY_MILLIS, null);
     }
 
     void onFrame(Frame frame) {
@@ -181,43 +182,45 @@ final class Failover {
             spreadMillis = frame.number("spreadMs");
             if (hasQuorum) {
                 quorumMillis = loop.nowMillis();
-                yieldMillis = spreadMillis > 0 ? session.locks().scheduler().jitterMillis(spreadMillis) : 0;
+                jitterMillis = spreadMillis > 0 ? session.locks().scheduler().jitterMillis(spreadMillis) : 0;
             }
         }
-        servedMillis = hasQuorum ? loop.nowMillis() : quorumMillis;
-        reviewSoon();
+        signOfLifeMillis = hasQuorum ? loop.nowMillis() : quorumMillis;
+        checkSoon();
     }
 
-    void reviewSoon() {
-        reviewBy(loop.nowMillis() + REVIEW_MILLIS);
+    void checkSoon() {
+        checkBy(loop.nowMillis() + CHECK_DELAY_MILLIS);
     }
 
     void stop() {
-        cancelReview.run();
-        reviewMillis = NEVER;
+        cancelCheck.run();
+        checkAtMillis = NEVER;
     }
 
-    private long dueMillis() {
-        long halfValidMillis = session.locks().halfValidMillis();
+    private long overdueAtMillis() {
+        long halfValidAtMillis = session.locks().halfValidAtMillis();
         if (!connection.isLoggedIn()) {
-            return Math.min(halfValidMillis, afterLastServed(1));
+            return Math.min(halfValidAtMillis, afterSignOfLife(1));
         }
         if (isCommitted) {
             return Long.MIN_VALUE;
         }
-        long patienceMillis = session.needsConnection()
-                ? login.heartbeatMillis + LATE_MILLIS
-                : login.offlineAfterMillis + yieldMillis;
-        return Math.max(login.atMillis + LATE_MILLIS, Math.min(halfValidMillis, servedMillis + patienceMillis));
+        long silenceMillisMax = session.needsConnection()
+                ? login.heartbeatMillis + HEARTBEAT_LATE_MILLIS
+                : login.offlineAfterMillis + jitterMillis;
+        return Math.max(
+                login.atMillis + HEARTBEAT_LATE_MILLIS,
+                Math.min(halfValidAtMillis, signOfLifeMillis + silenceMillisMax));
     }
 
     /**
-     * This many heartbeat intervals after the session was last served, if it has something to lose. A disconnected waiter keeps its place
-     * for a ttl that it does not know. It therefore acts like the owner of a grant with the default ttl, which is two intervals.
+     * The time this many heartbeat intervals after the node's latest sign of life; never, unless the client has or wants a lock. A
+     * disconnected waiter keeps its place for a ttl that it does not know, so it assumes the default ttl, which is two intervals.
      */
-    private long afterLastServed(int heartbeats) {
+    private long afterSignOfLife(int heartbeats) {
         return login.heartbeatMillis > 0 && session.needsConnection()
-                ? servedMillis + heartbeats * login.heartbeatMillis
+                ? signOfLifeMillis + heartbeats * login.heartbeatMillis
                 : NEVER;
     }
 
@@ -225,18 +228,19 @@ final class Failover {
         return baseTimeoutMillis(1);
     }
 
-    /** @param lineShare how much of the time to connect the timeout has to cover */
-    private long baseTimeoutMillis(double lineShare) {
+    /** @param connectFraction the fraction of the estimated time to connect that the timeout has to cover */
+    private long baseTimeoutMillis(double connectFraction) {
         // Estimate how long connecting takes, from the round-trip time and from the duration of the last login. Use the
         // smaller estimate, because a stall may have inflated either. Before the first reply, there is no round-trip
         // time.
         long tripsMillis = ROUND_TRIPS_PER_TIMEOUT * session.locks().requests().roundTripMillis();
-        long lineMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
-        long shareMillis = (long) (lineShare * Math.min(SLOW_TIMEOUT_MILLIS, lineMillis));
+        long connectMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
+        long coveredMillis = (long) (connectFraction * Math.min(SLOW_TIMEOUT_MILLIS, connectMillis));
         long slowMillis = session.needsConnection()
-                ? Math.min(SLOW_TIMEOUT_MILLIS, Math.max(shareMillis, spreadMillis / 2))
+                ? Math.min(SLOW_TIMEOUT_MILLIS, Math.max(coveredMillis, spreadMillis / 2))
                 : SLOW_TIMEOUT_MILLIS;
-        long outageMillis = overdueSinceMillis == NEVER ? 0 : loop.nowMillis() - overdueSinceMillis - MOVE_MILLIS;
+        long outageMillis =
+                overdueSinceMillis == NEVER ? 0 : loop.nowMillis() - overdueSinceMillis - OUTAGE_AFTER_MILLIS;
         return Math.max(Math.max(BASE_TIMEOUT_MILLIS, slowMillis), Math.min(OUTAGE_TIMEOUT_MILLIS, outageMillis / 2));
     }
 
@@ -245,55 +249,56 @@ final class Failover {
      * become slower. But the cause may also be a dead node, so only the first long attempt may take more than half of the time until a
      * grant expires, a waiter loses its place, or the session goes offline.
      */
-    private long grownMillis() {
+    private long backoffTimeoutMillis() {
         if (hungMillis < SLOW_TIMEOUT_MILLIS) {
             return hungMillis == 0 ? 0 : SLOW_TIMEOUT_MILLIS;
         }
-        long placeLostMillis = afterLastServed(2) > loop.nowMillis() ? afterLastServed(2) : NEVER;
-        long offlineMillis = connection.isLoggedIn() ? servedMillis + login.offlineAfterMillis : placeLostMillis;
+        long placeLostMillis = afterSignOfLife(2) > loop.nowMillis() ? afterSignOfLife(2) : NEVER;
+        long offlineMillis = connection.isLoggedIn() ? signOfLifeMillis + login.offlineAfterMillis : placeLostMillis;
         long leftMillis = Math.min(session.locks().validUntilMillis(), offlineMillis) - loop.nowMillis();
         return Math.min(OUTAGE_TIMEOUT_MILLIS, Math.min(2 * hungMillis, leftMillis / 2));
     }
 
-    /** @param thenLogIn sends the login when the time has passed; null to open another spare instead */
-    private void waitFor(long millis, @Nullable Runnable thenLogIn) {
-        logIn = thenLogIn;
+    /** @param sendLogin sends the login when the time has passed; null to open another spare instead */
+    private void scheduleAttempt(long millis, @Nullable Runnable sendLogin) {
+        pendingLogin = sendLogin;
         nextAttemptMillis = loop.nowMillis() + millis;
-        reviewBy(nextAttemptMillis);
+        checkBy(nextAttemptMillis);
     }
 
-    private void reviewBy(long millis) {
-        if (millis < reviewMillis) {
+    private void checkBy(long millis) {
+        if (millis < checkAtMillis) {
             stop();
-            reviewMillis = millis;
-            cancelReview = loop.schedule(Math.max(0, millis - loop.nowMillis()), this::review);
+            checkAtMillis = millis;
+            cancelCheck = loop.schedule(Math.max(0, millis - loop.nowMillis()), this::check);
         }
     }
 
-    private void review() {
+    private void check() {
         stop();
-        long dueMillis = dueMillis();
+        long overdueAtMillis = overdueAtMillis();
         long nowMillis = loop.nowMillis();
-        if (nowMillis < dueMillis) {
+        if (nowMillis < overdueAtMillis) {
+            // If this ends a failover, the timeout of its spare must not delay the next one.
             nextAttemptMillis = Math.min(nextAttemptMillis, overdueSinceMillis);
-            endMove();
-            logIn = null;
+            endFailover();
+            pendingLogin = null;
             connection.closeSpare();
-            reviewBy(dueMillis);
+            checkBy(overdueAtMillis);
             return;
         }
         overdueSinceMillis = Math.min(overdueSinceMillis, nowMillis);
         if (nowMillis < nextAttemptMillis) {
-            reviewBy(nextAttemptMillis);
-        } else if (logIn != null) {
-            logIn.run();
+            checkBy(nextAttemptMillis);
+        } else if (pendingLogin != null) {
+            pendingLogin.run();
         } else {
             hungMillis = Math.max(hungMillis, isOpening ? nowMillis - attemptMillis : 0);
             connection.openSpare();
         }
     }
 
-    private void endMove() {
+    private void endFailover() {
         overdueSinceMillis = NEVER;
         isOpening = false;
         hungMillis = 0;

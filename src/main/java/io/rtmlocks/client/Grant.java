@@ -93,7 +93,7 @@ public final class Grant implements AutoCloseable {
      * {@link AcquireOptions#keep} or {@link AcquireOptions#minHold}. The result is zero for a lock that ends with its client.
      */
     public Duration keptFor() {
-        return Duration.ofMillis(validity.keptMillis());
+        return Duration.ofMillis(validity.keptLeftMillis());
     }
 
     /** Asks the service whether this client still owns the lock. If it does, {@link #validFor} is counted from the moment of this call. */
@@ -304,7 +304,7 @@ public final class Grant implements AutoCloseable {
 
     /** Whether an outage has ended this grant, but its lock is meant to stay reserved for the user. Runs on the event loop. */
     boolean isKeptAfterOutage() {
-        return !isReleased && validity.isLostInOutage() && validity.keptMillis() > 0;
+        return !isReleased && validity.isLostInOutage() && validity.keptLeftMillis() > 0;
     }
 
     Validity validity() {

@@ -94,7 +94,7 @@ final class LatestEnd {
             provenMillis = Math.min(provenMillis, renewalEnd);
         }
         isDeadline = Boolean.FALSE.equals(grant.fields().get("renewable"));
-        onReply(grant, request.sentMillis() + Validity.surely(reply.number("waitedMs")), request.sendNumber());
+        onReply(grant, request.sentMillis() + Validity.withDriftMargin(reply.number("waitedMs")), request.sendNumber());
         sendsAtReply = requests.sendCount();
     }
 
@@ -162,7 +162,7 @@ final class LatestEnd {
     /** Applies a renewal's hold time as soon as it is requested, because the service may shorten the hold before its reply arrives. */
     synchronized void onRenewing(Requests.Request request, long maxHoldMillis) {
         if (maxHoldMillis > 0) {
-            renewalEnds.put(request, loop.nowMillis() + Validity.surely(maxHoldMillis));
+            renewalEnds.put(request, loop.nowMillis() + Validity.withDriftMargin(maxHoldMillis));
         }
     }
 
@@ -181,7 +181,7 @@ final class LatestEnd {
 
     private static long endOf(Frame frame, long fromMillis) {
         long leftMillis = frame.number("endsInMs");
-        return leftMillis == 0 ? NONE : fromMillis + Validity.surely(leftMillis);
+        return leftMillis == 0 ? NONE : fromMillis + Validity.withDriftMargin(leftMillis);
     }
 
     private boolean differsFrom(long endMillis) {

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Converts the objects that the application passes to {@link LocksClient#request} into request fields: a deep copy that has only JSON
  * values, and has passed the {@link RequestCheck}.
  *
- * <p>The service ignores a field that is null or that it does not know. Where that would remove all keys or drop one of the
- * {@link Safeguards}, the request is refused. Any other unknown field is sent with a warning, because a later release may know it.
+ * <p>The service ignores a field that is null or that it does not know. The request is refused if that could make it delete more than
+ * intended, or run without one of the {@link Safeguards}. Any other unknown field is sent with a warning, because a later release may know
+ * it.
  */
 final class RawRequest {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
@@ -31,36 +32,37 @@ final class RawRequest {
     private static final Pattern NUMBER = Pattern.compile("-?(?:0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
     private static final int WARNINGS_MAX = 100;
-    private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
+    private static final Set<String> LOGGED_WARNINGS = ConcurrentHashMap.newKeySet();
 
     private static final String REMOVE_KEYS = "removeChannelMetadata";
     private static final Set<String> REMOVALS = Set.of("removeChannel", "removeLock", REMOVE_KEYS);
 
-    /** Options of Agora's storage calls, which do not narrow what a removal deletes. */
-    private static final Set<String> HARMLESS = Set.of("addTimeStamp", "addUserId");
+    /** Options that code ported from Agora's SDK still passes. They do not restrict what a removal deletes, so it can ignore them. */
+    private static final Set<String> AGORA_OPTIONS = Set.of("addTimeStamp", "addUserId");
 
-    private static final List<String> OF_ITEM = List.of("key", "value", "revision");
-    private static final List<String> OF_WRITE = inChannel("data lockName fencingToken mode ticket majorRevision");
+    private static final List<String> ITEM_FIELDS = List.of("key", "value", "revision");
+    private static final List<String> WRITE_FIELDS =
+            channelFieldsAnd("data lockName fencingToken mode ticket majorRevision");
 
     /** The fields of each operation that {@link LocksClient#request} can send. */
     static final Map<String, List<String>> FIELDS = Map.ofEntries(
             Map.entry(
                     "setLock",
-                    inChannel("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary moderated")),
-            Map.entry("askForLock", inChannel("lockName message")),
-            Map.entry("commitLock", inChannel("lockName lockNames fencingToken storage majorRevision then")),
-            Map.entry("revokeLock", inChannel("lockName owner fencingToken reason")),
-            Map.entry("getLock", inChannel("withQueue only whole")),
-            Map.entry("getTicket", inChannel("lockName fencingToken afterAcquire")),
-            Map.entry("removeLock", inChannel("lockName fencingToken onlyIfFree")),
-            Map.entry("admitWaiter", inChannel("lockName userId")),
-            Map.entry("moveWaiter", inChannel("lockName userId position")),
-            Map.entry("dropWaiter", inChannel("lockName userId all reason")),
-            Map.entry("removeChannel", inChannel("")),
-            Map.entry("getChannelMetadata", inChannel("")),
-            Map.entry("setChannelMetadata", OF_WRITE),
-            Map.entry("updateChannelMetadata", OF_WRITE),
-            Map.entry(REMOVE_KEYS, OF_WRITE));
+                    channelFieldsAnd("lockName ttl ifExists maxHoldSeconds maxHolders renewable temporary moderated")),
+            Map.entry("askForLock", channelFieldsAnd("lockName message")),
+            Map.entry("commitLock", channelFieldsAnd("lockName lockNames fencingToken storage majorRevision then")),
+            Map.entry("revokeLock", channelFieldsAnd("lockName owner fencingToken reason")),
+            Map.entry("getLock", channelFieldsAnd("withQueue only whole")),
+            Map.entry("getTicket", channelFieldsAnd("lockName fencingToken afterAcquire")),
+            Map.entry("removeLock", channelFieldsAnd("lockName fencingToken onlyIfFree")),
+            Map.entry("admitWaiter", channelFieldsAnd("lockName userId")),
+            Map.entry("moveWaiter", channelFieldsAnd("lockName userId position")),
+            Map.entry("dropWaiter", channelFieldsAnd("lockName userId all reason")),
+            Map.entry("removeChannel", channelFieldsAnd("")),
+            Map.entry("getChannelMetadata", channelFieldsAnd("")),
+            Map.entry("setChannelMetadata", WRITE_FIELDS),
+            Map.entry("updateChannelMetadata", WRITE_FIELDS),
+            Map.entry(REMOVE_KEYS, WRITE_FIELDS));
 
     private final String operation;
 
@@ -68,7 +70,8 @@ final class RawRequest {
         this.operation = operation;
     }
 
-    private static List<String> inChannel(String names) {
+    /** The fields that identify a channel, followed by the given ones, which are separated by spaces. */
+    private static List<String> channelFieldsAnd(String names) {
         return List.of(("channel channelType " + names).strip().split(" ", -1));
     }
 
@@ -80,11 +83,9 @@ final class RawRequest {
         if (known != null) {
             request.check(fields, known);
             given.forEach((name, value) -> {
-                // Null fields were dropped from the copy, so check their names here: a misspelt safeguard is a mistake
-                // even
-                // if it is null.
+                // The copy lacks the null fields, but a misspelt safeguard is a mistake even if it is null.
                 if (value == null && !known.contains(String.valueOf(name))) {
-                    request.onUnknown(String.valueOf(name), "", absentFrom(fields, known), false);
+                    request.checkUnknownField(String.valueOf(name), "", candidatesFor(fields, known), false);
                 }
             });
         }
@@ -105,7 +106,7 @@ final class RawRequest {
         if (!(item instanceof Map<?, ?> members && members.keySet().containsAll(required))) {
             throw refusal("an item of '" + list + "' must be a map with the fields " + required);
         }
-        checkObject(members, OF_ITEM);
+        checkObject(members, ITEM_FIELDS);
     }
 
     private void checkObject(Map<?, ?> object, List<String> known) {
@@ -114,30 +115,31 @@ final class RawRequest {
         RequestCheck.check(operation, understood);
         object.forEach((name, value) -> {
             if (!understood.containsKey(name)) {
-                onUnknown(name.toString(), value, absentFrom(object, known), known.equals(OF_ITEM));
+                checkUnknownField(name.toString(), value, candidatesFor(object, known), known.equals(ITEM_FIELDS));
             }
         });
     }
 
-    /** The known fields that the caller may have meant to set. That always includes {@code channelType}, which the client fills in. */
-    private static List<String> absentFrom(Map<?, ?> object, List<String> known) {
+    /** The known fields that an unknown one may be meant as: the absent ones, and {@code channelType}, which the client fills in. */
+    private static List<String> candidatesFor(Map<?, ?> object, List<String> known) {
         return known.stream()
                 .filter(name -> !object.containsKey(name) || name.equals("channelType"))
                 .toList();
     }
 
-    private void onUnknown(String name, Object value, List<String> absent, boolean isOfItem) {
-        for (String field : absent) {
+    /** Refuses the request if ignoring this field could lose data, and otherwise logs a warning. */
+    private void checkUnknownField(String name, Object value, List<String> candidates, boolean isInItem) {
+        for (String field : candidates) {
             if (Safeguards.isSafeguard(operation, field) && Safeguards.resembles(field, name, value)) {
                 throw refusal("'" + name + "' is unknown and would be ignored: did you mean '" + field + "'?");
             }
         }
-        boolean isHarmless = isOfItem || (operation.equals(REMOVE_KEYS) && HARMLESS.contains(name));
+        boolean isHarmless = isInItem || (operation.equals(REMOVE_KEYS) && AGORA_OPTIONS.contains(name));
         if (REMOVALS.contains(operation) && !isHarmless) {
             throw refusal("'" + name + "' is unknown, and the request would delete regardless");
         }
         String warning = operation + " has no field '" + name + "', so the service may ignore it";
-        if (WARNINGS.size() < WARNINGS_MAX && WARNINGS.add(warning)) {
+        if (LOGGED_WARNINGS.size() < WARNINGS_MAX && LOGGED_WARNINGS.add(warning)) {
             LOG.log(System.Logger.Level.WARNING, warning);
         }
     }
@@ -175,7 +177,7 @@ final class RawRequest {
                 checkDepth(name, depth);
                 yield copyOfArray(name, array, depth);
             }
-            default -> String.valueOf(value.toString());
+            default -> String.valueOf(value.toString()); // toString() may return null
         };
     }
 

@@ -16,16 +16,16 @@ final class Safeguards {
 
     private static final Pattern WORD_BOUNDARY = Pattern.compile("[^A-Za-z]+|(?<=[a-z])(?=[A-Z])");
 
-    private static final Set<String> OF_WRITE =
+    private static final Set<String> WRITE_SAFEGUARDS =
             Set.of("channelType", "data", "lockName", "fencingToken", "ticket", "majorRevision", "revision");
 
     private static final Map<String, Set<String>> BY_OPERATION = Map.of(
             "setChannelMetadata",
-            OF_WRITE,
+            WRITE_SAFEGUARDS,
             "updateChannelMetadata",
-            OF_WRITE,
+            WRITE_SAFEGUARDS,
             "removeChannelMetadata",
-            OF_WRITE,
+            WRITE_SAFEGUARDS,
             "commitLock",
             Set.of("lockName", "storage", "fencingToken", "majorRevision", "revision"),
             "revokeLock",
@@ -61,7 +61,7 @@ final class Safeguards {
 
     /** Whether an unknown field, or a field nested in its value, looks like a misspelling of the safeguard. */
     static boolean resembles(String safeguard, String name, Object value) {
-        return isWithin(TYPOS_MAX, lowerCase(safeguard), lowerCase(name))
+        return isWithinEdits(TYPOS_MAX, lowerCase(safeguard), lowerCase(name))
                 || WORD_BOUNDARY
                         .splitAsStream(name)
                         .map(Safeguards::lowerCase)
@@ -73,16 +73,16 @@ final class Safeguards {
     }
 
     /** Whether the edit distance between the two strings is at most {@code edits}. */
-    private static boolean isWithin(int edits, String one, String other) {
+    private static boolean isWithinEdits(int edits, String one, String other) {
         if (edits < 0 || one.isEmpty() || other.isEmpty()) {
             return one.length() + other.length() <= edits;
         }
         if (one.charAt(0) == other.charAt(0)) {
-            return isWithin(edits, one.substring(1), other.substring(1));
+            return isWithinEdits(edits, one.substring(1), other.substring(1));
         }
-        return isWithin(edits - 1, one.substring(1), other)
-                || isWithin(edits - 1, one, other.substring(1))
-                || isWithin(edits - 1, one.substring(1), other.substring(1));
+        return isWithinEdits(edits - 1, one.substring(1), other)
+                || isWithinEdits(edits - 1, one, other.substring(1))
+                || isWithinEdits(edits - 1, one.substring(1), other.substring(1));
     }
 
     private static String lowerCase(String text) {

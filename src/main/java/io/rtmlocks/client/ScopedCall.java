@@ -30,7 +30,7 @@ final class ScopedCall {
                         .thenCompose(value -> released.thenApply(_ -> value));
             });
         };
-        var _ = acquired.thenComposeAsync(workAndRelease, callbacks.outsideCurrentCall())
+        var _ = acquired.thenComposeAsync(workAndRelease, callbacks.offCurrentThread())
                 .whenComplete((value, failure) -> callbacks.execute(() -> Scheduler.complete(result, value, failure)));
         return result;
     }

@@ -43,7 +43,7 @@ final class SessionLocks {
 
     private final Scheduler scheduler;
     private final Requests requests;
-    private final Proofs proofs;
+    private final GrantConfirmer confirmer;
     private final TurnOrder turnOrder;
     private final Map<LockRef, LockTurns> locks = new LinkedHashMap<>();
 
@@ -80,7 +80,7 @@ final class SessionLocks {
         this.scheduler = scheduler;
         this.requests = requests;
         this.turnOrder = new TurnOrder(scheduler.loop(), this::onUnused);
-        this.proofs = new Proofs(this, requests);
+        this.confirmer = new GrantConfirmer(this, requests);
     }
 
     Scheduler scheduler() {
@@ -276,13 +276,13 @@ final class SessionLocks {
      * forgotten the session, or merely because that shard did not answer in time.
      */
     private void onResumed(List<Frame> held, long sentMillis) {
-        validities().forEach(Validity::doubt);
+        validities().forEach(Validity::requireRecheck);
         for (Frame grant : held) {
             find(grant).ifPresent(lock -> lock.latestEndOf(grant).onResumed(grant, sentMillis));
             validityOf(grant).ifPresent(validity -> validity.confirm(sentMillis));
         }
         checkValidities();
-        confirmDoubted();
+        confirmGrants();
     }
 
     /** The validity of the grant that the frame names, if this client has it. */
@@ -302,7 +302,9 @@ final class SessionLocks {
         }
         if (acknowledged != null && heartbeat.flag("quorum")) {
             provenMillis = acknowledged;
-            validities().filter(validity -> !validity.isDoubted()).forEach(validity -> validity.confirm(provenMillis));
+            validities()
+                    .filter(validity -> !validity.needsRecheck())
+                    .forEach(validity -> validity.confirm(provenMillis));
         }
         if (heartbeat.fields().containsKey("held")) {
             onHeld(heartbeat.objects("held"));
@@ -314,12 +316,12 @@ final class SessionLocks {
                     .forEach(validity -> validity.onDraining(returnMillis, acknowledgedMillis));
         }
         releaseExpired();
-        confirmDoubted();
+        confirmGrants();
     }
 
     /** Whether the grant's shard may have been unavailable during the login, in which case heartbeats do not cover the grant. */
     private boolean isUnreported(Validity validity) {
-        return requests.isLoginPartial() && validity.isDoubted();
+        return requests.isLoginPartial() && validity.needsRecheck();
     }
 
     /** Handles a heartbeat that lists the session's grants: confirms the listed ones, and treats the missing ones as lost. */
@@ -426,8 +428,8 @@ final class SessionLocks {
     }
 
     /** The earliest time at which a held grant has only half of its ttl left. */
-    long halfValidMillis() {
-        return earliest(Validity::halfValidMillis);
+    long halfValidAtMillis() {
+        return earliest(Validity::halfValidAtMillis);
     }
 
     /** The earliest time at which the ttl of a held grant runs out. */
@@ -453,7 +455,7 @@ final class SessionLocks {
     /** Whether a new grant is valid for long enough to be returned to the caller without first being confirmed by the shard. */
     boolean isLongEnough(Validity validity) {
         return validity.ttlLeftMillis()
-                >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_VALIDITY * validity.validMillis());
+                >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_VALIDITY * validity.validForMillis());
     }
 
     /** Ends the validities that have run out. */
@@ -491,18 +493,18 @@ final class SessionLocks {
      * Asks the shards to confirm the grants that are unconfirmed since a reconnect, or that could expire before the next heartbeat. Grants
      * that have already expired are skipped, because their loss is final.
      */
-    void confirmDoubted() {
-        Predicate<Validity> needsProof = validity -> validity.leftMillis() > 0
-                && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
+    void confirmGrants() {
+        Predicate<Validity> needsConfirmation = validity -> validity.leftMillis() > 0
+                && (validity.needsRecheck() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);
         for (LockTurns lock : List.copyOf(granted)) {
-            if (lock.heldValidity().filter(needsProof).isPresent()) {
+            if (lock.heldValidity().filter(needsConfirmation).isPresent()) {
                 var _ = confirm(lock.lock(), 0);
             }
         }
     }
 
-    /** Asks the shard whether this client still owns the lock, and updates the grant's validity from the reply ({@link Proofs#confirm}). */
+    /** Asks the shard whether this client still owns the lock; see {@link GrantConfirmer#confirm}. */
     CompletableFuture<?> confirm(LockRef lock, long sendNumber) {
-        return proofs.confirm(lock, sendNumber);
+        return confirmer.confirm(lock, sendNumber);
     }
 }

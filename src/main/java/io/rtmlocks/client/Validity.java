@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The time for which this client can be sure that it owns a lock. It lasts for the lock's ttl, counted from when the client sent the latest
- * message that the service has acknowledged (protocol/sessions.md#heartbeats), but not beyond the grant's {@link LatestEnd}. Once a
- * validity has ended, nothing revives it. Thread-safe.
+ * message that the service has acknowledged (protocol/sessions.md#heartbeats), but not beyond the grant's {@link LatestEnd}, at which a
+ * maximum hold time or a take-over ends it. Once a validity has ended, nothing revives it. Thread-safe.
  */
 final class Validity {
     /**
@@ -19,7 +19,7 @@ final class Validity {
      *
      * @param cause {@code RELEASED}, or one of the causes that {@link Grant#onLost} reports
      * @param revocation null unless the lock was revoked
-     * @param failure see {@link Grant#removal}
+     * @param failure what {@link Grant#removal} returns, or null
      */
     record Loss(
             String cause,
@@ -45,40 +45,40 @@ final class Validity {
 
     private final EventLoop loop;
     private final LatestEnd latestEnd;
-    private final long requestedMillis;
+    private final long requestedAtMillis;
     private final CompletableFuture<Loss> end = new CompletableFuture<>();
     private long ttlSeconds;
-    private long confirmedMillis;
+    private long confirmedAtMillis;
 
     /** Until when the service keeps the lock for this client after a node has announced its shutdown, even if the ttl is shorter. */
-    private long returnUntilMillis = Long.MIN_VALUE;
+    private long reconnectUntilMillis = Long.MIN_VALUE;
 
     /** Until when the lock stays unavailable to others even without this client, because of the option {@code keep} or {@code minHold}. */
     private long keptUntilMillis;
 
     /** Whether the shard has yet to confirm the lock after a reconnect. Until it does, an acknowledged heartbeat is not enough. */
-    private boolean isDoubted;
+    private boolean needsRecheck;
 
     /** When this client ended the validity because its {@link LatestEnd} had passed. */
-    private long expiredMillis = LatestEnd.NONE;
+    private long expiredAtMillis = LatestEnd.NONE;
 
     /**
      * @param grant the reply of the service for this lock
-     * @param requestedMillis when the request for the lock was first sent
+     * @param requestedAtMillis when the request for the lock was first sent
      */
-    Validity(EventLoop loop, Frame grant, long requestedMillis, LatestEnd latestEnd) {
+    Validity(EventLoop loop, Frame grant, long requestedAtMillis, LatestEnd latestEnd) {
         this.loop = loop;
         this.latestEnd = latestEnd;
         this.ttlSeconds = grant.number("ttl");
         this.keptUntilMillis = loop.nowMillis() + grant.number("keptMs");
-        this.requestedMillis = requestedMillis;
-        this.confirmedMillis = requestedMillis;
+        this.requestedAtMillis = requestedAtMillis;
+        this.confirmedAtMillis = requestedAtMillis;
     }
 
     /**
      * Shortens a duration from the service by the margin for clock drift, so that it never ends later on the client than at the service.
      */
-    static long surely(long millis) {
+    static long withDriftMargin(long millis) {
         return millis * VALID_MILLIS_PER_SECOND / MILLIS_PER_SECOND;
     }
 
@@ -92,31 +92,34 @@ final class Validity {
 
     /** Restarts the ttl from {@code sentMillis}: the service has received a message sent then, while this client owned the lock. */
     synchronized void confirm(long sentMillis) {
-        isDoubted = false;
-        confirmedMillis = Math.max(confirmedMillis, sentMillis);
+        needsRecheck = false;
+        confirmedAtMillis = Math.max(confirmedAtMillis, sentMillis);
     }
 
-    synchronized void doubt() {
-        isDoubted = true;
+    /** Called after a reconnect, because the lock may have been lost while the client was offline. */
+    synchronized void requireRecheck() {
+        needsRecheck = true;
     }
 
-    synchronized boolean isDoubted() {
-        return isDoubted;
+    synchronized boolean needsRecheck() {
+        return needsRecheck;
     }
 
     /**
-     * Extends the validity because the node is stopping or restarting. The service then keeps the lock for {@code returnMillis}, counted
-     * here from when the client was last known to be online, or from the acquire request if that is later.
+     * Extends the validity because the node is stopping or restarting. The service then keeps the lock for a reconnect window
+     * ({@code returnMs} in the protocol). It is counted here from when the client was last known to be online, or from the acquire request
+     * if that is later.
      */
-    synchronized void onDraining(long returnMillis, long onlineMillis) {
-        returnUntilMillis = Math.max(returnUntilMillis, Math.max(onlineMillis, requestedMillis) + surely(returnMillis));
+    synchronized void onDraining(long windowMillis, long onlineAtMillis) {
+        long startMillis = Math.max(onlineAtMillis, requestedAtMillis);
+        reconnectUntilMillis = Math.max(reconnectUntilMillis, startMillis + withDriftMargin(windowMillis));
     }
 
     synchronized void setKeptMillis(long millis) {
         keptUntilMillis = loop.nowMillis() + millis;
     }
 
-    synchronized long keptMillis() {
+    synchronized long keptLeftMillis() {
         return Math.max(0, keptUntilMillis - loop.nowMillis());
     }
 
@@ -128,7 +131,8 @@ final class Validity {
         return ttlSeconds;
     }
 
-    synchronized long validMillis() {
+    /** The ttl, less the margin for clock drift. */
+    synchronized long validForMillis() {
         return ttlSeconds * VALID_MILLIS_PER_SECOND;
     }
 
@@ -143,8 +147,8 @@ final class Validity {
     }
 
     /** When only half of the ttl is left. */
-    synchronized long halfValidMillis() {
-        return ttlEndMillis() - validMillis() / 2;
+    synchronized long halfValidAtMillis() {
+        return ttlEndMillis() - validForMillis() / 2;
     }
 
     /** The time until a maximum hold time or a take-over ends the grant; empty if neither applies. */
@@ -154,7 +158,7 @@ final class Validity {
     }
 
     synchronized long ttlEndMillis() {
-        return Math.max(confirmedMillis + validMillis(), returnUntilMillis);
+        return Math.max(confirmedAtMillis + validForMillis(), reconnectUntilMillis);
     }
 
     private long leftUntil(long endMillis) {
@@ -172,13 +176,13 @@ final class Validity {
         if (ttlEndMillis() < latestEnd.millis()) {
             return Loss.UNCERTAIN;
         }
-        expiredMillis = loop.nowMillis();
+        expiredAtMillis = loop.nowMillis();
         return latestEnd.loss();
     }
 
     /** Whether the validity was ended by its {@link LatestEnd} at least {@code millis} ago. */
     synchronized boolean hasExpiredFor(long millis) {
-        return expiredMillis <= loop.nowMillis() - millis;
+        return expiredAtMillis <= loop.nowMillis() - millis;
     }
 
     /** Ends the validity. Has no effect if it has already ended. */
@@ -187,12 +191,18 @@ final class Validity {
     }
 
     boolean isLostInOutage() {
-        return Set.of("OFFLINE", "UNCERTAIN", "SESSION_LOST")
-                .contains(end.getNow(Loss.RELEASED).cause());
+        return loss().map(Loss::cause)
+                .filter(Set.of("OFFLINE", "UNCERTAIN", "SESSION_LOST")::contains)
+                .isPresent();
     }
 
     Optional<Revocation> revocation() {
-        return Optional.ofNullable(end.getNow(Loss.RELEASED).revocation());
+        return loss().map(Loss::revocation);
+    }
+
+    /** How the validity has ended; empty while it lasts. */
+    private Optional<Loss> loss() {
+        return end.isDone() ? Optional.of(end.resultNow()) : Optional.empty();
     }
 
     /** Calls the listener with the cause when the validity ends, at once if it has ended; never after a release. */

@@ -100,7 +100,7 @@ class FailoverTest {
     }
 
     @Test
-    void newLineIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen() {
+    void newNetworkIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen() {
         Grant grant = ownerWithOneUrl();
         spareAfter(4_900);
         Connected slow = spareAfter(500);
@@ -253,7 +253,7 @@ class FailoverTest {
     }
 
     @Test
-    void waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply() {
+    void waiterOnASlowNetwork_givesEachAttemptLonger_thoughItHasHadNoReply() {
         waiterWhoseLoginTook(900);
         spareAfter(7_500);
         spareAfter(1_800);
@@ -267,7 +267,7 @@ class FailoverTest {
     }
 
     @Test
-    void ownerOnASlowLine_waitsFourBaseTimeoutsForALogin() {
+    void ownerOnASlowNetwork_waitsFourBaseTimeoutsForALogin() {
         LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
         node.loop.advance(500);
         node.welcome(false);
@@ -287,7 +287,7 @@ class FailoverTest {
     }
 
     @Test
-    void reconnectOnASlowLine_isNotCutShortByItsSpares() {
+    void reconnectOnASlowNetwork_isNotCutShortByItsSpares() {
         Grant grant = owner();
         node.hangUp(1006);
         spareAfter(4_900);

@@ -32,7 +32,7 @@ const NAMED_LOCKS_MAX = 8;
  * @param {(channel: ChannelRef) => number} parts.countIn how many locks the client has or wants there
  * @param {(locks: GrantRef[]) => void} parts.reportLost
  */
-export function createProofs({ connection, requests, start, grants, countIn, reportLost }) {
+export function createConfirmer({ connection, requests, start, grants, countIn, reportLost }) {
   /** When each heartbeat of this connection was answered. @type {Map<number, number>} */
   const heartbeats = new Map();
 
@@ -98,12 +98,12 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
     return promise.catch((error) => (connection.isOff() ? Promise.reject(error) : getTicket(lock)));
   };
 
-  const askForProofs = () => {
-    for (const lock of grants.needingProof()) askShard(lock).catch(ignore);
+  const confirmGrants = () => {
+    for (const lock of grants.needingConfirmation()) askShard(lock).catch(ignore);
   };
 
   return {
-    askForProofs,
+    confirmGrants,
     getTicket,
     askBehind,
     askShard,
@@ -124,10 +124,10 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       if (connection.send(JSON.stringify({ op: "heartbeat", n, visible }))) heartbeats.set(n, answeredAt);
       const acknowledgedAt = heartbeats.get(acked);
       if (held) reportLost(grants.missingAmong(held));
-      if (quorum && acknowledgedAt !== undefined) grants.onProof(acknowledgedAt);
+      if (quorum && acknowledgedAt !== undefined) grants.onHeartbeatAcknowledged(acknowledgedAt);
       if (returnMs && acknowledgedAt !== undefined) grants.onReconnectWindow(acknowledgedAt + VALID_PART * returnMs);
       heartbeats.delete(n - HEARTBEATS_MAX);
-      askForProofs();
+      confirmGrants();
     },
   };
 }

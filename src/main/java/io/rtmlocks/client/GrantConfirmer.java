@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * (protocol/sessions.md#heartbeats). Heartbeats normally provide that confirmation, so these queries are only a fallback. Confined to the
  * event loop.
  */
-final class Proofs {
+final class GrantConfirmer {
     /** A pending {@code getLock} request. {@code done} completes when its reply has been applied to the validities. */
     private record Query(Requests.Request request, CompletableFuture<?> done) {}
 
@@ -27,7 +27,7 @@ final class Proofs {
     /** The pending queries, by the lock or channel that they ask about. */
     private final Map<LockRef, Query> queries = new HashMap<>();
 
-    Proofs(SessionLocks locks, Requests requests) {
+    GrantConfirmer(SessionLocks locks, Requests requests) {
         this.locks = locks;
         this.requests = requests;
     }
@@ -81,7 +81,7 @@ final class Proofs {
             grants.stream().findFirst().ifPresent(grant -> validity.latestEnd().onQueried(request, grant));
             if (grants.stream().anyMatch(owner -> owner.flag("ownerOnline") || owner.flag("online"))) {
                 validity.confirm(request.sentMillis());
-            } else if (grants.isEmpty() && validity.isDoubted()) {
+            } else if (grants.isEmpty() && validity.needsRecheck()) {
                 lock.lose(validity.fencingToken(), Validity.Loss.SESSION_LOST);
             }
             if (!grants.isEmpty()) {
