@@ -31,9 +31,9 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
         return versions.keySet();
     }
 
-    /** @param gateway the address of a gateway, or of a node */
-    public boolean isLive(String gateway) {
-        return versions.containsKey(NodeBus.nodeOf(gateway));
+    /** @param address of a gateway or of a node */
+    public boolean isLive(String address) {
+        return versions.containsKey(NodeBus.nodeOf(address));
     }
 
     /** Whether this is the only node of the cluster. */

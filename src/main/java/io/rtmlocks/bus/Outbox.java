@@ -112,17 +112,17 @@ final class Outbox {
                     next.message instanceof ReplicaMessage replicaMessage ? replicaMessage.bytes().length : 0;
             if (bundle.replicaBytes >= REPLICA_BYTES_THRESHOLD) {
                 byReceiver.remove(next.receiver);
-                send(next.receiver, bundle.messages);
+                sendOrSplit(next.receiver, bundle.messages);
             }
         }
-        byReceiver.forEach((receiver, bundle) -> send(receiver, bundle.messages));
+        byReceiver.forEach((receiver, bundle) -> sendOrSplit(receiver, bundle.messages));
     }
 
     /** Sends a bundle. If that throws, it sends the messages one by one, so that only the faulty message is lost. */
-    private void send(String receiver, List<NodeMessage> messages) {
+    private void sendOrSplit(String receiver, List<NodeMessage> messages) {
         FailureScope.STREAM.run(() -> sendBundle(receiver, messages), _ -> {
             if (messages.size() > 1) {
-                messages.forEach(each -> send(receiver, List.of(each)));
+                messages.forEach(each -> sendOrSplit(receiver, List.of(each)));
             }
         });
     }

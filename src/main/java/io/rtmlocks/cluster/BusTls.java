@@ -54,12 +54,13 @@ final class BusTls {
                         Path.of(settings.tlsAuthority()))
                 : null;
         if (files != null) {
-            require(files.get().own(), files.get().authorities());
+            enableMutualTls(files.get().own(), files.get().authorities());
         } else if (!settings.secret().isEmpty()) {
+            // The first is this node's own. A second one is accepted while the secret is being rotated.
             List<Credentials> accepted = ClusterKey.allOf(settings, "bus").stream()
                     .map(key -> DerivedCredentials.of(key.bytes()))
                     .toList();
-            require(
+            enableMutualTls(
                     accepted.getFirst(),
                     accepted.stream()
                             .flatMap(each -> each.certificateChain().stream())
@@ -67,7 +68,7 @@ final class BusTls {
         }
     }
 
-    private void require(Credentials own, List<X509Certificate> authorities) {
+    private void enableMutualTls(Credentials own, List<X509Certificate> authorities) {
         options.setSsl(true)
                 .setKeyCertOptions(own.keyStoreOptions())
                 .setTrustOptions(Credentials.trustStoreOptions(authorities))
@@ -79,7 +80,7 @@ final class BusTls {
      * Makes new connections of the running bus use the latest content of the files. Vert.x has no API for that: it passes the options on as
      * JSON, which can hold only fixed key stores, and keeps the server and the client of the bus private.
      *
-     * @return the files, for the caller to watch
+     * @return the files, for the caller to watch; empty unless the settings name certificates
      */
     Future<List<WatchedFile<?>>> followFiles(EventBus bus) {
         WatchedFile<Mutual> current = files;

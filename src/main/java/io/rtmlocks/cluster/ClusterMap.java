@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the nodes of the cluster, sorted by name
  * @param bootstraps the bootstrap of each shard that has one
  * @param groups the nodes that have a replica of each shard
- * @param nextNodes the nodes that should have one, according to the placement plan
+ * @param nextNodes the nodes that should have a replica of each shard, according to the placement plan
  * @param leaders the leader of each shard that has one
- * @param fitness by node; see {@link #fitnessOf}
- * @param laggingVoters by each node that has reported recently, the voters that lag in any shard that it leads
+ * @param fitness how well each node can lead shards; read it through {@link #fitnessOf}
+ * @param laggingVoters for each leading node that has reported recently, the voters that lag in any of the shards that it leads
  * @param unconfirmedShards the shards that this node must not serve as their only voter, for example because its disk may have been
  *     rolled back to a time before other voters joined; see {@link ShardLog#setMayServeAlone}
  */
@@ -37,7 +37,7 @@ public record ClusterMap(
         Set<Integer> unconfirmedShards) {
 
     /** Leadership moves to a voter that leads at least this many fewer shards. */
-    private static final int LEADERS_DIFFERENCE = 2;
+    private static final int LEADER_IMBALANCE_MIN = 2;
 
     static final ClusterMap EMPTY = new ClusterMap(
             List.of(),
@@ -75,10 +75,11 @@ public record ClusterMap(
     /** Tells a shard's replica which nodes have a replica, and which should have one. */
     public void passPlanTo(int shard, ShardLog replica) {
         boolean isConfirmed = !unconfirmedShards.contains(shard);
-        // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
-        boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
+        // An unconfirmed sole voter must keep its learners, because they show that the cluster has other nodes.
+        // An empty plan keeps the current members.
+        boolean mayChangeMembers = isConfirmed || groupOf(shard).voters().size() > 1;
         replica.setMayServeAlone(isConfirmed);
-        replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
+        replica.onPlan(groupOf(shard), mayChangeMembers ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
     }
 
     /** Whether the node is being removed from the cluster. */
@@ -91,20 +92,20 @@ public record ClusterMap(
         if (nodes.stream().noneMatch(each -> !each.name().equals(node) && each.isPresent() && each.isStaying())) {
             return "every other node is down or being removed: start another node first";
         }
-        List<ClusterNode> without = nodes.stream()
+        List<ClusterNode> ifLeaving = nodes.stream()
                 .map(each -> each.name().equals(node)
                         ? new ClusterNode(node, each.zone(), each.isPresent(), each.isDead(), true)
                         : each)
                 .toList();
-        List<Integer> stuck = shardsOf(node).stream()
-                .filter(shard -> new PlacementPlan(without, Map.of(shard, groupOf(shard)), Map.of())
+        List<Integer> unmovableShards = shardsOf(node).stream()
+                .filter(shard -> new PlacementPlan(ifLeaving, Map.of(shard, groupOf(shard)), Map.of())
                         .nextNodes()
                         .getOrDefault(shard, Set.of())
                         .equals(groupOf(shard).nodes()))
                 .toList();
-        return stuck.isEmpty()
+        return unmovableShards.isEmpty()
                 ? null
-                : "these shards would have no majority of their replicas: " + stuck
+                : "these shards would have no majority of their replicas: " + unmovableShards
                         + ". Start the nodes that are down first: " + missingNodes();
     }
 
@@ -144,7 +145,7 @@ public record ClusterMap(
         return nodes.stream().anyMatch(each -> each.name().equals(node) && each.isPresent());
     }
 
-    /** The one measure that both the choice of leaders and {@code /health/stoppable} use. */
+    /** How well the node can lead shards. Both the choice of leaders and {@code /health/stoppable} use this. */
     public Fitness fitnessOf(String node) {
         return isLeaving(node) ? Fitness.UNFIT : fitness.getOrDefault(node, Fitness.FAST);
     }
@@ -171,26 +172,36 @@ public record ClusterMap(
      */
     public SortedMap<Integer, String> leaderTransfers() {
         Map<String, Integer> counts = leaderCounts();
-        boolean isSettled = leaders.size() == groups.size() && missingNodes().isEmpty();
+        boolean mayRebalance = leaders.size() == groups.size() && missingNodes().isEmpty();
         SortedMap<Integer, String> transfers = new TreeMap<>();
-        leaders.forEach((shard, leader) -> successors(shard, counts).stream()
+        leaders.forEach((shard, leader) -> {
+            String voter = bestSuccessor(shard, leader, counts);
+            if (voter == null) {
+                return;
+            }
+            int countDifference = counts.getOrDefault(leader, 0) - counts.getOrDefault(voter, 0);
+            boolean shouldTransfer = switch (fitnessOf(leader)) {
+                case FAST ->
+                    mayRebalance && fitnessOf(voter) == Fitness.FAST && countDifference >= LEADER_IMBALANCE_MIN;
+                case SLOW -> hasFastQuorum(shard);
+                case UNFIT -> true;
+            };
+            if (shouldTransfer) {
+                transfers.put(shard, voter);
+                counts.merge(leader, -1, Integer::sum);
+                counts.merge(voter, 1, Integer::sum);
+            }
+        });
+        return transfers;
+    }
+
+    /** The fittest other voter that is in sync, or null if there is none. */
+    private @Nullable String bestSuccessor(int shard, String leader, Map<String, Integer> counts) {
+        return successors(shard, counts).stream()
                 .filter(voter -> !voter.equals(leader))
                 .filter(votersInSync(shard)::contains)
                 .findFirst()
-                .filter(voter -> switch (fitnessOf(leader)) {
-                    case FAST ->
-                        isSettled
-                                && fitnessOf(voter) == Fitness.FAST
-                                && counts.getOrDefault(leader, 0) - counts.getOrDefault(voter, 0) >= LEADERS_DIFFERENCE;
-                    case SLOW -> hasFastQuorum(shard);
-                    case UNFIT -> true;
-                })
-                .ifPresent(voter -> {
-                    transfers.put(shard, voter);
-                    counts.merge(leader, -1, Integer::sum);
-                    counts.merge(voter, 1, Integer::sum);
-                }));
-        return transfers;
+                .orElse(null);
     }
 
     private boolean hasFastQuorum(int shard) {

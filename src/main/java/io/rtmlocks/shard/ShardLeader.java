@@ -69,7 +69,7 @@ final class ShardLeader {
     private boolean isTickPending;
     private boolean isClosed;
     private long indexAtLastSweep;
-    private long audienceBytes;
+    private long chargedSubscriptionBytes;
 
     /**
      * @param termScope runs a task immediately, and ends the leader's term if the task throws. The caller must run its own calls to this
@@ -83,7 +83,7 @@ final class ShardLeader {
             ShardLog log,
             NodeBus bus,
             ShardClock clock,
-            Webhooks configured,
+            Webhooks configuredWebhooks,
             Context context,
             Executor termScope) {
         this.shard = shard;
@@ -112,7 +112,7 @@ final class ShardLeader {
         this.expiry = new ExpirySweep(table, clock.millis());
         this.timer = new EarliestTimer(context.owner(), () -> termScope.execute(this::onTimer));
         this.webhooks = new LeaderWebhooks(
-                configured,
+                configuredWebhooks,
                 bus.shared()::areWebhooksOff,
                 new WebhookDelivery.Shard(shard, table, this::appendOwn, this::runLater, timers));
     }
@@ -146,7 +146,7 @@ final class ShardLeader {
         webhooks.close();
         queue.clear();
         gatewayStreams.retainGateways(_ -> false);
-        countAudiences();
+        chargeSubscriptionMemory();
         operatorCommands.failPending();
     }
 
@@ -195,18 +195,19 @@ final class ShardLeader {
             quota.onReport(batch.gateway(), batch.freeStateBytes());
         }
         for (CommandBatch.GrantedRights granted : batch.grantedRights()) {
-            waitRights.onRights(granted).forEach(forbidden -> enqueue(batch, forbidden));
+            waitRights.onRights(granted).forEach(endWait -> enqueue(batch, endWait));
         }
         batch.commands().forEach(command -> enqueue(batch, command));
     }
 
     private void enqueue(CommandBatch batch, Command command) {
         Effect refusal = command instanceof Command.ClientRequest request ? refusal(batch.gateway(), request) : null;
-        Command forbidden = refusal instanceof Effect.RequestForbidden
+        // A forbidden request may be the retry of one that already waits, so the table has to end that wait.
+        Command replacement = refusal instanceof Effect.RequestForbidden
                 ? waitRights.inPlaceOf((Command.ClientRequest) command)
                 : null;
-        if (forbidden != null) {
-            queue.add(batch, forbidden);
+        if (replacement != null) {
+            queue.add(batch, replacement);
         } else if (refusal != null) {
             effectRouter.route(batch.gateway(), List.of(refusal));
         } else {
@@ -219,7 +220,7 @@ final class ShardLeader {
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
         if (!gatewayStreams.isAllowed(gateway, command)) {
             return gatewayStreams.lacksRoomFor(gateway, command.sessionId())
-                    ? new Effect.NotAccepted(command, true, false)
+                    ? new Effect.NotAccepted(command, /* isOverloaded= */ true, /* isStateFull= */ false)
                     : new Effect.RequestForbidden(command);
         }
         Effect duringPause = pause.refusalOf(command);
@@ -228,7 +229,7 @@ final class ShardLeader {
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
         return userId != null && table.refusesSession(command.sessionId(), userId)
-                ? new Effect.NotAccepted(command, false, true)
+                ? new Effect.NotAccepted(command, /* isOverloaded= */ false, /* isStateFull= */ true)
                 : queue.refusalOf(command);
     }
 
@@ -290,7 +291,7 @@ final class ShardLeader {
             effects = null;
         }
         if (effects == null) {
-            runLater(() -> appendLate(gateway, command));
+            runLater(() -> appendUnqueued(gateway, command));
         } else {
             effectRouter.route(gateway, effects);
             scheduleFlush();
@@ -310,7 +311,7 @@ final class ShardLeader {
         boolean mayNeedUnusedChannel = request instanceof Request.RemoveChannel
                 || (request instanceof Request.RemoveLock removal && removal.sparesUsedChannel());
         if (mayNeedUnusedChannel && effectRouter.subscribedGateways().channels().contains(request.channel())) {
-            // The request may be only for an unused channel, and the table does not know that this one has subscribers.
+            // The request may remove the channel if it is unused, so first tell the table that it has subscribers.
             appendOwn(new Command.ChannelsUsed(List.of(request.channel())));
         }
         return operatorCommands.execute(sessionId, request, this::tryAppendOwn);
@@ -319,7 +320,9 @@ final class ShardLeader {
     /** The log has committed a command. Its effects are sent only if the replica still leads. */
     void onApplied(String gateway, Command command, List<Effect> effects) {
         operatorCommands.onApplied(effects);
-        isTickPending &= !(command instanceof Command.Tick);
+        if (command instanceof Command.Tick) {
+            isTickPending = false;
+        }
         quota.onDone(command);
         webhooks.onApplied(command);
         if (command instanceof Command.VersionRaised) {
@@ -330,8 +333,8 @@ final class ShardLeader {
             blockPublisher.onApplied(gateway, command);
             effectRouter.route(gateway, effects);
             scheduleFlush();
-            for (Command forbidden : waitRights.onApplied(gateway, command)) {
-                runLater(() -> appendLate(gateway, forbidden));
+            for (Command endWait : waitRights.onApplied(gateway, command)) {
+                runLater(() -> appendUnqueued(gateway, endWait));
             }
         }
     }
@@ -340,7 +343,7 @@ final class ShardLeader {
      * Appends a command without queueing it. If the log refuses it, the gateway's stream is closed. The gateway then resends its state and
      * pending requests, which produces the command again.
      */
-    private void appendLate(String gateway, Command command) {
+    private void appendUnqueued(String gateway, Command command) {
         if (!isClosed && log.append(gateway, command) != ShardLog.AppendResult.ACCEPTED) {
             gatewayStreams.close(gateway);
         }
@@ -363,7 +366,7 @@ final class ShardLeader {
     void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
         if (!gatewayStreams.isOvertaken(noSubscribers)) {
             effectRouter.subscribedGateways().remove(noSubscribers.channel(), noSubscribers.gateway());
-            countAudiences();
+            chargeSubscriptionMemory();
         }
     }
 
@@ -371,14 +374,15 @@ final class ShardLeader {
      * Charges the memory for tracking subscribed gateways to this node's connection memory. The leader cannot refuse a subscription that a
      * gateway has admitted, so the charge only leaves less room for this node's own clients.
      */
-    private void countAudiences() {
+    private void chargeSubscriptionMemory() {
         long bytes = isClosed ? 0 : effectRouter.subscribedGateways().bytes();
-        if (bytes != audienceBytes) {
-            bus.shared().connectionMemory().add(bytes - audienceBytes);
-            audienceBytes = bytes;
+        if (bytes != chargedSubscriptionBytes) {
+            bus.shared().connectionMemory().add(bytes - chargedSubscriptionBytes);
+            chargedSubscriptionBytes = bytes;
         }
     }
 
+    /** Sends the gateway the list of blocked users. */
     void sendBlocks(String gateway) {
         blockPublisher.sendAll(gateway);
     }
@@ -409,7 +413,7 @@ final class ShardLeader {
         }
         long nowMillis = clock.millis();
         effectRouter.flush(nowMillis);
-        countAudiences();
+        chargeSubscriptionMemory();
         long tickMillis = isTickPending ? NEVER : table.nextTickMillis();
         timer.schedule(Math.min(tickMillis, effectRouter.nextFlushMillis(nowMillis)), nowMillis);
     }
@@ -438,7 +442,7 @@ final class ShardLeader {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
-        countAudiences();
+        chargeSubscriptionMemory();
         settings.sweep();
         pause.sweep();
         expiry.step(effectRouter.subscribedGateways().channels(), clock.millis())

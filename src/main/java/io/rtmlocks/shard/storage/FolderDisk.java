@@ -26,9 +26,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A folder of the file system. Creating or renaming it also syncs its parent, or a power cut could lose the folder and its files. */
+/** A folder of the file system. Creating or renaming it also syncs its parent, so that a power cut cannot lose the folder. */
 public final class FolderDisk implements Disk {
-    private static final FileAttribute<?>[] OWNER_ALONE = {
+    private static final FileAttribute<?>[] OWNER_ONLY = {
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
     };
 
@@ -59,7 +59,7 @@ public final class FolderDisk implements Disk {
         FolderAccess.check(folder);
         requireComplete(folder);
         try {
-            createFolder(folder.toAbsolutePath(), isPosix(folder) ? OWNER_ALONE : new FileAttribute<?>[0]);
+            createFolder(folder.toAbsolutePath(), isPosix(folder) ? OWNER_ONLY : new FileAttribute<?>[0]);
             return new FolderDisk(folder, false);
         } catch (IOException e) {
             throw new StorageException(folder + " cannot be created or written: check the disk (" + e + ")", e);
@@ -73,7 +73,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    /** Creates a folder and its parents. Syncs an existing one too, because its creator may have been killed before it could sync. */
+    /** Creates a folder and its parents. Syncs the parent even if the folder exists, because its creator may have been killed first. */
     private static void createFolder(Path absolute, FileAttribute<?>... attributes) throws IOException {
         if (!Files.isDirectory(absolute)) {
             Path parent = absolute.getParent();
@@ -83,14 +83,14 @@ public final class FolderDisk implements Disk {
             // Unlike createDirectory, this succeeds if another node has just created the folder.
             Files.createDirectories(absolute, attributes);
         }
-        syncName(absolute);
+        syncParentOf(absolute);
     }
 
     /** Renames a folder atomically. Its files must already be synced. */
     static void renameFolder(Path from, Path to) throws IOException {
         sync(from);
         Files.move(from, to, ATOMIC_MOVE);
-        syncName(to.toAbsolutePath());
+        syncParentOf(to.toAbsolutePath());
     }
 
     /** Blocks until the directory entries of a folder are durable. */
@@ -103,7 +103,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    private static void syncName(Path absolute) throws IOException {
+    private static void syncParentOf(Path absolute) throws IOException {
         Path parent = absolute.getParent();
         try {
             if (parent != null) {
@@ -159,7 +159,7 @@ public final class FolderDisk implements Disk {
     @Override
     public File create(String name) throws IOException {
         Path path = pathOf(name);
-        return withSpace(0, () -> new OpenFile(FileChannel.open(path, CREATE, TRUNCATE_EXISTING, READ, WRITE)));
+        return detectingFullDisk(0, () -> new OpenFile(FileChannel.open(path, CREATE, TRUNCATE_EXISTING, READ, WRITE)));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class FolderDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        withSpace(0, () -> Files.move(pathOf(from), pathOf(to), ATOMIC_MOVE, REPLACE_EXISTING));
+        detectingFullDisk(0, () -> Files.move(pathOf(from), pathOf(to), ATOMIC_MOVE, REPLACE_EXISTING));
     }
 
     @Override
@@ -203,8 +203,8 @@ public final class FolderDisk implements Disk {
         T run() throws IOException;
     }
 
-    /** Runs an action, and throws {@link NoSpaceException} if it failed on a full disk. */
-    private <T> T withSpace(long bytes, FileAction<T> action) throws IOException {
+    /** Runs an action that writes this many bytes, and throws {@link NoSpaceException} if it failed on a full disk. */
+    private <T> T detectingFullDisk(long bytes, FileAction<T> action) throws IOException {
         try {
             return action.run();
         } catch (IOException e) {
@@ -244,7 +244,7 @@ public final class FolderDisk implements Disk {
 
         @Override
         public void write(ByteBuffer from, long position) throws IOException {
-            withSpace(from.remaining(), () -> {
+            detectingFullDisk(from.remaining(), () -> {
                 long at = position;
                 while (from.hasRemaining()) {
                     at += channel.write(from, at);

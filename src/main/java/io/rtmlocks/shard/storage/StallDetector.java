@@ -33,11 +33,14 @@ final class StallDetector {
     private static final long NONE = 0;
 
     private final Disk disk;
-    private final AtomicLong lastCall = new AtomicLong();
+    private final AtomicLong callCount = new AtomicLong();
     private final ConcurrentSkipListSet<Long> running = new ConcurrentSkipListSet<>();
-    private long oldestBefore;
-    private long lastCallBefore;
-    private int waits;
+    private long oldestAtLastCheck;
+    private long callCountAtLastCheck;
+
+    /** Rises with each check that finds the same call still running, and falls with each other check. */
+    private int stallScore;
+
     private int idleChecks;
     private boolean isStalled;
     private boolean isProbeCreated;
@@ -73,7 +76,7 @@ final class StallDetector {
 
     /** @return the number of the call, for {@link #end} */
     long begin() {
-        long call = lastCall.incrementAndGet();
+        long call = callCount.incrementAndGet();
         running.add(call);
         return call;
     }
@@ -84,14 +87,20 @@ final class StallDetector {
 
     /** @return whether the disk is stalled */
     synchronized boolean check() {
+        // Unlike first(), this does not throw if the set is empty.
         Long first = running.ceiling(NONE);
         long oldest = first == null ? NONE : first;
-        boolean isWaiting = oldest != NONE && oldest == oldestBefore;
-        oldestBefore = oldest;
-        idleChecks = oldest == NONE && lastCall.get() == lastCallBefore ? idleChecks + 1 : 0;
-        lastCallBefore = lastCall.get();
-        waits = Math.clamp(waits + (isWaiting ? 1L : -1L), 0, CHECKS_UNTIL_STALLED);
-        isStalled = isStalled ? waits > 0 : waits == CHECKS_UNTIL_STALLED;
+        boolean isWaiting = oldest != NONE && oldest == oldestAtLastCheck;
+        oldestAtLastCheck = oldest;
+        boolean isIdle = oldest == NONE && callCount.get() == callCountAtLastCheck;
+        idleChecks = isIdle ? idleChecks + 1 : 0;
+        callCountAtLastCheck = callCount.get();
+        stallScore = Math.clamp(stallScore + (isWaiting ? 1L : -1L), 0, CHECKS_UNTIL_STALLED);
+        if (stallScore == CHECKS_UNTIL_STALLED) {
+            isStalled = true;
+        } else if (stallScore == 0) {
+            isStalled = false;
+        }
         return isStalled;
     }
 
@@ -101,7 +110,7 @@ final class StallDetector {
     }
 
     /**
-     * Writes to an idle disk, so that a stall is detected before a request needs the disk. On the background thread.
+     * Writes to an idle disk, so that a stall is detected before a request needs the disk. Call it on the background thread.
      *
      * <p>It reopens its file each time, so it also notices a disk that was mounted over the folder after the node started.
      */
