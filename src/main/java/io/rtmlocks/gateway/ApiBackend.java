@@ -108,15 +108,15 @@ final class ApiBackend implements Backend {
     @Override
     public Future<Reply> call(Access access, CallId id, String userId, Request request) {
         Account user = accountOf(access);
-        boolean isOnCredit = request instanceof Request.OfLease && admission.refusalOf(user) != null;
+        boolean isUnverified = request instanceof Request.OfLease && admission.refusalOf(user) != null;
         admit(user, request);
         int cost = Cost.REQUEST
                 + Math.max(0, request.lockNames().size() - 1)
                 + Cost.ofItems(Metadata.changesOf(request).size());
         return calls.call(id, userId, request, admission.begin(user, request, cost))
                 .onComplete(outcome -> {
-                    if (isOnCredit && (outcome.failed() || outcome.result().rejection() != null)) {
-                        accountOf(access).credit().charge(1);
+                    if (isUnverified && (outcome.failed() || outcome.result().rejection() != null)) {
+                        accountOf(access).unverifiedLimit().charge(1);
                     }
                 });
     }

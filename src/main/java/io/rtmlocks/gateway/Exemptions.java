@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Usually the gateway can check that the sender has the grant or wait, because it tracks those of its sessions. In two cases only the
  * shard knows: for a lease, and for a grant in a shard that was down when the session logged in (a {@code partial} login). The gateway then
- * believes the client as long as the user has credit left. Each claim that proves wrong or cannot be checked uses up credit. After 2,000
- * such claims, the node believes only 100 per second.
+ * grants the exemption unverified, within the user's {@link Account#unverifiedLimit}. Each exemption that proves wrong or cannot be checked
+ * counts towards that limit, which allows a burst of 2,000 and then 100 per second.
  *
  * <p>Confined to the gateway's context.
  */
@@ -76,13 +76,13 @@ final class Exemptions {
 
     /**
      * Uses an exemption for a request of the HTTP API. Only the shard knows whether the lease exists, so the caller must charge the user's
-     * {@link Account#credit} if the request fails.
+     * {@link Account#unverifiedLimit} if the request fails.
      */
     StateImpact impactOf(Account user, Request request) {
         return StateImpact.of(request, new StateImpact.Holdings() {
             @Override
             public boolean hasLease(Request.OfLease ofLease) {
-                return user.credit().isLeft() && use(user.userId(), request.operation(), ofLease.leaseId());
+                return user.unverifiedLimit().isLeft() && use(user.userId(), request.operation(), ofLease.leaseId());
             }
         });
     }
@@ -109,17 +109,17 @@ final class Exemptions {
         @Override
         public boolean owns(ChannelKey channel, String lockName) {
             GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))
-                    ? onCredit(channel, lockName)
+                    ? unverifiedGrant(channel, lockName)
                     : session.grants().find(channel, lockName);
             return grant != null && use(session.id(), operation, List.of(grant, lockName));
         }
 
-        private @Nullable GrantRef onCredit(ChannelKey channel, String lockName) {
-            SharedLimit credit = session.account().credit();
-            if (!credit.isLeft()) {
+        private @Nullable GrantRef unverifiedGrant(ChannelKey channel, String lockName) {
+            SharedLimit limit = session.account().unverifiedLimit();
+            if (!limit.isLeft()) {
                 return null;
             }
-            credit.charge(1);
+            limit.charge(1);
             return new GrantRef(channel, lockName, 0);
         }
 

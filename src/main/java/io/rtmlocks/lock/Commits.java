@@ -15,7 +15,8 @@ final class Commits {
     private Commits() {}
 
     /**
-     * Writes to the storage, and then releases or removes each lock. The effects come in that order.
+     * Writes to the storage, and then releases or removes each lock. The effects come in that order. If the write is rejected, the
+     * locks are kept.
      *
      * @param grants the grants of one session in one channel. That session's user is the author of the write
      * @param caller the session that gets the reply
@@ -36,13 +37,14 @@ final class Commits {
         } else if (illegalKey != null) {
             context.reject(caller, illegalKey);
         } else if (channel.writeAndReply(commit.toWrite(channel.key), author.userId, caller, context)) {
-            context.holds().commit(() -> grants.forEach(grant -> end(grant, commit.removes(), context)));
+            context.holds().runAsCommit(() -> grants.forEach(grant -> end(grant, commit.removes(), context)));
         }
     }
 
     private static void end(Grant grant, boolean removes, ApplyContext context) {
         if (removes) {
-            grant.lock.remove(grant.session, () -> {}, context);
+            Runnable alreadyReplied = () -> {};
+            grant.lock.remove(grant.session, alreadyReplied, context);
         } else {
             grant.lock.endOwnership(grant, null, LockEvent.Cause.RELEASED, grant.session.userId, context);
         }

@@ -69,7 +69,7 @@ final class HoldChanges {
     }
 
     /** Runs the steps, and marks the holds that they end as committed. */
-    void commit(Runnable steps) {
+    void runAsCommit(Runnable steps) {
         isCommit = true;
         steps.run();
         isCommit = false;

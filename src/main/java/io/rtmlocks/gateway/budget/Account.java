@@ -9,15 +9,15 @@ public final class Account {
     private final String userId;
     private final Allowance allowance;
     private final SharedLimit floodLimit;
-    private final SharedLimit credit;
+    private final SharedLimit unverifiedLimit;
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicInteger subscriptions = new AtomicInteger();
 
-    Account(String userId, Allowance allowance, SharedLimit floodLimit, SharedLimit credit) {
+    Account(String userId, Allowance allowance, SharedLimit floodLimit, SharedLimit unverifiedLimit) {
         this.userId = userId;
         this.allowance = allowance;
         this.floodLimit = floodLimit;
-        this.credit = credit;
+        this.unverifiedLimit = unverifiedLimit;
     }
 
     public String userId() {
@@ -28,13 +28,17 @@ public final class Account {
         return allowance;
     }
 
+    /** Limits all traffic of the user's connections together, including what is refused; see {@link SharedLimit#ofFloods}. */
     public SharedLimit floodLimit() {
         return floodLimit;
     }
 
-    /** Limits how often the node takes the user's word for having a lease or a grant. Only claims that no shard confirms are charged. */
-    public SharedLimit credit() {
-        return credit;
+    /**
+     * Limits the unverified exemptions: requests that are let past a rate limit to keep or free a lease or grant, although the gateway
+     * cannot check that the user has it. An exemption that the shard then confirms is not charged.
+     */
+    public SharedLimit unverifiedLimit() {
+        return unverifiedLimit;
     }
 
     /** The number of sessions that have a connection. */
@@ -61,7 +65,7 @@ public final class Account {
     }
 
     Accounts.Usage usage() {
-        return new Accounts.Usage(userId, sessions(), allowance.workOfMinute(), allowance.refusalsOfMinute());
+        return new Accounts.Usage(userId, sessions(), allowance.recentWork(), allowance.recentRefusals());
     }
 
     /** Whether the account is idle and its limits have recovered, so that it can be removed. */
@@ -70,6 +74,6 @@ public final class Account {
                 && subscriptions.get() == 0
                 && allowance.hasRecovered()
                 && floodLimit.hasRecovered()
-                && credit.hasRecovered();
+                && unverifiedLimit.hasRecovered();
     }
 }

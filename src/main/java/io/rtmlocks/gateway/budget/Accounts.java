@@ -52,7 +52,7 @@ public final class Accounts {
                 userId,
                 new Allowance(perSecond, limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis),
                 SharedLimit.ofFloods(perSecond, monotonicMillis),
-                SharedLimit.ofClaims(monotonicMillis));
+                SharedLimit.ofUnverified(monotonicMillis));
     }
 
     /** Creates no account, so it is safe for an unauthenticated user id. Returns null if the user has not been active recently. */

@@ -29,8 +29,8 @@ public final class Allowance {
     private final LongSupplier monotonicMillis;
     private final RateLimit units;
     private final FadingSum weight;
-    private final FadingSum workOfMinute;
-    private final FadingSum refusalsOfMinute;
+    private final FadingSum recentWork;
+    private final FadingSum recentRefusals;
     private long enforcedUntilMillis = Long.MIN_VALUE;
 
     /**
@@ -42,8 +42,8 @@ public final class Allowance {
         this.monotonicMillis = monotonicMillis;
         this.units = new RateLimit(perSecond, Math.max(burstMin, perSecond * BURST_SECONDS), nowMillis);
         this.weight = new FadingSum(WEIGHT_MILLIS, nowMillis);
-        this.workOfMinute = new FadingSum(MINUTE_MILLIS, nowMillis);
-        this.refusalsOfMinute = new FadingSum(MINUTE_MILLIS, nowMillis);
+        this.recentWork = new FadingSum(MINUTE_MILLIS, nowMillis);
+        this.recentRefusals = new FadingSum(MINUTE_MILLIS, nowMillis);
     }
 
     /** Charges for work, even if the allowance is already spent. */
@@ -51,7 +51,7 @@ public final class Allowance {
         long nowMillis = monotonicMillis.getAsLong();
         units.take(cost, BURST_SECONDS, nowMillis);
         weight.add(cost, nowMillis);
-        workOfMinute.add(cost, nowMillis);
+        recentWork.add(cost, nowMillis);
     }
 
     /** @return the time until the allowance has units again; 0 if it is not spent */
@@ -68,7 +68,7 @@ public final class Allowance {
     synchronized void onRefused() {
         long nowMillis = monotonicMillis.getAsLong();
         weight.add(Cost.REQUEST, nowMillis);
-        refusalsOfMinute.add(1, nowMillis);
+        recentRefusals.add(1, nowMillis);
     }
 
     /** Limits the user to the allowance for a short time, because the user has overloaded a gateway. */
@@ -80,16 +80,18 @@ public final class Allowance {
         return monotonicMillis.getAsLong() < enforcedUntilMillis;
     }
 
-    synchronized long workOfMinute() {
-        return Math.round(workOfMinute.at(monotonicMillis.getAsLong()));
+    /** The work of about the last minute. */
+    synchronized long recentWork() {
+        return Math.round(recentWork.at(monotonicMillis.getAsLong()));
     }
 
-    synchronized long refusalsOfMinute() {
-        return Math.round(refusalsOfMinute.at(monotonicMillis.getAsLong()));
+    /** The refusals of about the last minute. */
+    synchronized long recentRefusals() {
+        return Math.round(recentRefusals.at(monotonicMillis.getAsLong()));
     }
 
     /** Whether the allowance is full and hardly used, so that it can be forgotten. */
     synchronized boolean hasRecovered() {
-        return workOfMinute() < NOTABLE_WORK && units.hasFullBurst(monotonicMillis.getAsLong());
+        return recentWork() < NOTABLE_WORK && units.hasFullBurst(monotonicMillis.getAsLong());
     }
 }

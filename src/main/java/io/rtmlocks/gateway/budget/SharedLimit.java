@@ -10,10 +10,10 @@ public final class SharedLimit {
     private static final int FLOOD_PER_SECOND_MIN = 2_000;
 
     private static final int FLOOD_BURST_SECONDS = 5;
-    private static final int CLAIMS_PER_SECOND = 100;
+    private static final int UNVERIFIED_PER_SECOND = 100;
 
-    /** Allows one claim for each of the locks that a user can own in one shard by default. */
-    private static final int CLAIMS_BURST = 2_000;
+    /** Allows one unverified exemption for each of the locks that a user can own in one shard by default. */
+    private static final int UNVERIFIED_BURST = 2_000;
 
     private static final int DEBT_SECONDS_MAX = 10;
 
@@ -39,9 +39,9 @@ public final class SharedLimit {
         return new SharedLimit(rate, rate * FLOOD_BURST_SECONDS, monotonicMillis);
     }
 
-    /** A user's {@linkplain Account#credit credit}. It counts claims. */
-    static SharedLimit ofClaims(LongSupplier monotonicMillis) {
-        return new SharedLimit(CLAIMS_PER_SECOND, CLAIMS_BURST, monotonicMillis);
+    /** A user's {@linkplain Account#unverifiedLimit limit of unverified exemptions}. It counts requests. */
+    static SharedLimit ofUnverified(LongSupplier monotonicMillis) {
+        return new SharedLimit(UNVERIFIED_PER_SECOND, UNVERIFIED_BURST, monotonicMillis);
     }
 
     public synchronized void charge(int cost) {

@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits how many events and long replies a client has not read yet, so that no grant, loss or heartbeat waits behind them. The socket
- * cannot do that, because the buffers of the kernel and of proxies hold as much as a slow line delivers in half a minute. The answer to a
- * heartbeat proves that the client has read everything before it, and so measures the line. The window is what the line carries in a
- * second.
+ * cannot do that, because the buffers of the kernel and of proxies hold as much as a slow network delivers in half a minute. The answer to
+ * a heartbeat proves that the client has read everything before it, and so measures the bandwidth. The window is what the connection
+ * carries in a second.
  *
  * <p>Long replies always keep to the window. Events keep to it only for a while after an answer was late, so that a fast client gets a
  * burst whole. A page that could lose a lock behind a dialog gets its events in small portions, and a larger reply only once it has shown
@@ -30,7 +30,7 @@ import java.util.function.LongSupplier;
  */
 final class SendWindow {
 
-    /** So little that it delays nothing. It is also the smallest window, and the least data from which a line is measured. */
+    /** So little that it delays nothing. It is also the smallest window, and the least data from which bandwidth is measured. */
     private static final int LITTLE_BYTES = 32 * 1024;
 
     private static final int UNMEASURED_WINDOW_BYTES = 256 * 1024;
@@ -103,7 +103,7 @@ final class SendWindow {
     private boolean hasPromised;
     private long lastAnswerMillis = Long.MIN_VALUE;
 
-    /** Whether its last answer to a heartbeat with little data ahead was late, for which the line cannot be the cause. */
+    /** Whether its last answer to a heartbeat with little data ahead was late, for which low bandwidth cannot be the cause. */
     private boolean answersLate;
 
     /** The shortest time in which the client has answered. Only the time beyond it counts as lag. */
@@ -159,7 +159,7 @@ final class SendWindow {
         }
     }
 
-    /** A client that has little to read seems slower than its line, so the largest recent sample counts. */
+    /** A client that has little to read seems slower than its network, so the largest recent sample counts. */
     private void measure(Mark mark) {
         long nowMillis = clockMillis.getAsLong();
         roundTripMillis = Math.min(roundTripMillis, nowMillis - mark.sentMillis);

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a value that can have one of several classes. It writes the type number of the class, followed by the value. The meaning of a
- * type number must never change.
+ * Encodes a value that can have one of several classes. It writes the type number of the class (the tag), followed by the value. The
+ * meaning of a type number must never change.
  *
  * <p>A {@link Command.ClientRequest} is written with the type number of the request that it contains.
  */

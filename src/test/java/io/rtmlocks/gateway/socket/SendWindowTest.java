@@ -52,7 +52,7 @@ class SendWindowTest {
     }
 
     @Test
-    void slowLine_getsWhatItCarriesInASecond() {
+    void slowNetwork_getsWhatItCarriesInASecond() {
         read(0, 0);
         read(200, 2_000);
 

@@ -173,7 +173,7 @@ class FewerPingsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10_000, 15_000})
-    void dialogsHiddenTabsAndSlowLines_locksChangeAtTheSameMillisecond(int offlineAfterMs) {
+    void dialogsHiddenTabsAndSlowNetworks_locksChangeAtTheSameMillisecond(int offlineAfterMs) {
         SplittableRandom random = new SplittableRandom(Long.getLong("rtm.seed", 0) + offlineAfterMs);
         List<Story> stories =
                 IntStream.range(0, STORIES).mapToObj(i -> Story.draw(i, random)).toList();

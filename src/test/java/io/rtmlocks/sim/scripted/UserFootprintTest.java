@@ -195,7 +195,7 @@ class UserFootprintTest {
     }
 
     @Test
-    void spentAllowance_inventedLeasesAreRefusedOnceTheCreditIsUsed() {
+    void spentAllowance_inventedLeasesAreRefusedOnceTheUnverifiedLimitIsReached() {
         cluster = SimulatedCluster.of(1, SMALL_ALLOWANCE);
         spendAllowanceOf("backend");
 
@@ -211,7 +211,7 @@ class UserFootprintTest {
     }
 
     @Test
-    void spentAllowance_inventedLeasesUseUpTheCreditIfTheCallerHangsUp() {
+    void spentAllowance_inventedLeasesCountAsUnverifiedIfTheCallerHangsUp() {
         cluster = SimulatedCluster.of(3, SMALL_ALLOWANCE);
         spendAllowanceOf("backend");
         SimulatedNode node = cluster.node(0);
