@@ -2,22 +2,23 @@
 /**
  * Turns src/main/js into a complete npm package. It writes the bundles and their type declarations to dist/, and adds the licence and a
  * package.json derived from the top-level one. Maven runs it in every build. A package manager runs it when it installs the SDK from a
- * Git URL, as the script `prepare`, or as `prepack` in Yarn 4. The output depends only on the sources and on the version of esbuild.
+ * Git URL, as the script `prepare`, or as `prepack` in Yarn 4. The output depends only on the sources and on the version of Rolldown.
  *
- * A package manager takes esbuild and `diff` from the top-level package.json, and Maven from src/package.json. Maven also passes a folder
+ * A package manager takes Rolldown and `diff` from the top-level package.json, and Maven from src/package.json. Maven also passes a folder
  * for the entry points as a node serves them, which are not part of the package.
+ *
+ * Rolldown's minifier reuses names across scopes, so its output compresses better than that of esbuild.
  */
-import { execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
-import { basename, dirname, join, posix } from "node:path";
+import { dirname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
+import { brotliCompressSync } from "node:zlib";
+import { build } from "rolldown";
+/** @import { OutputOptions } from "rolldown" */
 
 const [SERVED] = process.argv.slice(2);
 const require = createRequire(import.meta.url);
-const ESBUILD = createRequire(require.resolve("esbuild"))
-  .resolve(`@esbuild/${process.platform}-${process.arch}/${process.platform === "win32" ? "esbuild.exe" : "bin/esbuild"}`);
 const DIFF = dirname(require.resolve("diff/package.json"));
 const SDK = fileURLToPath(new URL("../main/js/", import.meta.url));
 const LICENCE = "// SPDX-License-Identifier: Apache-2.0\n";
@@ -50,36 +51,51 @@ const write = (/** @type {string} */ path, /** @type {string} */ text) => writeF
 const toJson = (/** @type {object} */ value) => `${JSON.stringify(value, null, 2)}\n`;
 
 /**
- * Copies the SDK to a temporary folder and redirects imports there, which esbuild's command line cannot do for relative paths.
+ * @param {string} outfile
+ * @param {string} entry code that imports what the bundle shall contain
  * @param {Record<string, string>} separate by import, the bundle to refer to
+ * @param {OutputOptions} [output]
  */
-function sourcesWith(separate) {
-  const copy = mkdtempSync(join(tmpdir(), "rtm-locks-sdk-"));
-  process.on("exit", () => rmSync(copy, { recursive: true }));
-  cpSync(SDK, copy, { recursive: true, filter: (path) => !["dist", "node_modules"].includes(basename(path)) });
-  for (const path of readdirSync(copy, { recursive: true, encoding: "utf8" }).filter((name) => name.endsWith(".js"))) {
-    writeFileSync(join(copy, path), read(path).replace(/(?<=from "|import\(")[^"]+/g, (source) => separate[source] ?? source));
-  }
-  return copy;
-}
-
-/** @param {string} sources their folder @param {string} outfile @param {string[]} options @param {string} [input] code of the entry */
-function bundle(sources, outfile, options, input) {
-  execFileSync(ESBUILD, [
-    "--bundle", "--minify", "--target=es2022", "--sourcemap", "--sources-content=false", "--tsconfig-raw={}", "--log-level=warning",
-    "--packages=external", "--external:*.min.js", "--external:*.min.mjs", `--outfile=${outfile}`, ...options,
-  ], { cwd: sources, input });
-  for (const file of [outfile, `${outfile}.map`]) cpSync(join(sources, file), join(SDK, file));
+function bundle(outfile, entry, separate, output) {
+  const input = join(SDK, "<entry>");
+  const plugin = {
+    name: "entry-and-separate-bundles",
+    resolveId: (/** @type {string} */ source) => (source === input ? input : separate[source] && { id: separate[source], external: true }),
+    load: (/** @type {string} */ id) => (id === input ? entry : undefined),
+  };
+  return build({
+    input,
+    plugins: [plugin],
+    external: Object.keys(manifest.peerDependencies),
+    makeAbsoluteExternalsRelative: false,
+    platform: "neutral",
+    tsconfig: false,
+    transform: { target: "es2022" },
+    // `bundleForRequire` restores the directive "use client". The core bundle asks for `module` on purpose.
+    checks: { moduleLevelDirective: false, commonJsVariableInEsm: false, pluginTimings: false },
+    output: {
+      file: join(SDK, outfile),
+      codeSplitting: false,
+      generatedCode: { symbols: false },
+      minify: true,
+      comments: { legal: true, annotation: false, jsdoc: false },
+      postBanner: LICENCE.trim(),
+      sourcemap: true,
+      sourcemapExcludeSources: true,
+      ...output,
+    },
+  });
 }
 
 /**
  * Bundles a module for `require`. A function around the code keeps its variables out of the global scope of a page.
- * @param {string} sources @param {string} source @param {string} outfile @param {string} entry code that imports the module and exports it
+ * @param {string} source @param {string} outfile @param {string} entry code that imports the module and exports it
  */
-function bundleForRequire(sources, source, outfile, entry) {
-  // React looks for this directive at the top of a file, and esbuild keeps only those of the entry.
+function bundleForRequire(source, outfile, entry) {
+  // React looks for this directive at the top of a file.
   const directive = read(source).match(/^"use client";\n/m) ?? "";
-  bundle(sources, outfile, ["--format=cjs", `--banner:js=${LICENCE}${directive}(()=>{"use strict";`, "--footer:js=})();"], entry);
+  const postBanner = `${LICENCE}${directive}(()=>{"use strict";`;
+  return bundle(outfile, entry, SEPARATE, { format: "cjs", postBanner, postFooter: "})();" });
 }
 
 /** The name in a declaration, with the parameter of a generic type, but not with that of a function. */
@@ -119,7 +135,7 @@ function typesForRequire(source, types, isCore) {
  */
 function servedModule(source, types, bundled, isCore) {
   const root = posix.dirname(source) === "." ? "./" : "../";
-  const script = read(bundled).replace("sourceMappingURL=", `$&${root}dist/`).replace('import("../dist/', `import("${root}dist/`);
+  const script = read(bundled).replace("sourceMappingURL=", `$&${root}dist/`).replace("import(`../dist/", `import(\`${root}dist/`);
   const required = new Set([...script.matchAll(/\brequire\("([^"]+)"\)/g)].map(([, name]) => name));
   const imports = [...required].map((name, i) => {
     const binding = name === "./rtm-locks.min.js" ? `part${i}` : `* as part${i}`;
@@ -130,9 +146,18 @@ function servedModule(source, types, bundled, isCore) {
     "const exports = {}, module = { exports }, imported = {}, require = (name) => imported[name]; ",
     ...imports,
     script,
-    `export const { ${exportedNames(types, VALUES).join(", ")} } = module.exports;\n`,
+    `\nexport const { ${exportedNames(types, VALUES).join(", ")} } = module.exports;\n`,
     isCore ? "export { RTM as default };\n" : "",
   ].join("");
+}
+
+/** Adds a file that a node serves, with a copy in Brotli, which is a tenth smaller than gzip. @param {string} path @param {string} text */
+function serve(path, text) {
+  if (!SERVED) return;
+  const file = join(SERVED, path);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, text);
+  writeFileSync(`${file}.br`, brotliCompressSync(text));
 }
 
 const { scripts: _scripts, devDependencies, ...manifest } = JSON.parse(read("../../../package.json").replaceAll("./src/main/js/", "./"));
@@ -148,33 +173,24 @@ write("package.json", toJson({ ...manifest, files: ["*.js", "*.d.ts", ...folders
 write("dist/package.json", toJson({ type: "commonjs" }));
 write("LICENSE", read("../../../LICENSE"));
 
-const commonJsSources = sourcesWith(SEPARATE);
 for (const [name, { default: source, types, require: forRequire }] of Object.entries(manifest.exports)) {
   if (!forRequire) continue;
   const isCore = name === ".";
-  const entry = isCore ? CORE_ENTRY : `import * as part from "${source}"; Object.assign(exports, part);`;
-  bundleForRequire(commonJsSources, source, forRequire.default, entry);
+  const entry = isCore ? CORE_ENTRY : `export * from "${source}";`;
+  await bundleForRequire(source, forRequire.default, entry);
   write(forRequire.types, typesForRequire(source, types, isCore));
-  if (!SERVED) continue;
-  mkdirSync(dirname(join(SERVED, source)), { recursive: true });
-  writeFileSync(join(SERVED, source), servedModule(source, types, forRequire.default, isCore));
+  serve(source, servedModule(source, types, forRequire.default, isCore));
 }
 
-const moduleSources = sourcesWith({ ...COMPARISON, "./no-websocket.js": "./no-websocket.min.mjs" });
-const asModule = ["--format=esm", `--banner:js=${LICENCE.trim()}`];
-bundle(moduleSources, "dist/no-websocket.min.mjs", ["transport/no-websocket.js", ...asModule]);
-// The elements with their client, as the one script that a page needs.
-bundle(moduleSources, "dist/elements.min.js", ["elements.js", ...asModule]);
-bundle(moduleSources, "dist/draft-comparison.min.mjs", ["elements/draft-comparison.js", ...asModule]);
-
-// The comparison of drafts imports this. It is part of the package, so that a page without a bundler has it too.
-const readOfDiff = (/** @type {string} */ path) => readFileSync(join(DIFF, path), "utf8");
-// Yarn 4 keeps the package in a zip file, which neither esbuild nor `cpSync` can read.
-for (const file of ["libesm/diff/array.js", "libesm/diff/base.js", "libesm/util/yield.js"]) {
-  mkdirSync(dirname(join(moduleSources, file)), { recursive: true });
-  writeFileSync(join(moduleSources, file), readOfDiff(file));
-}
-const diffLicence = `--banner:js=/*! jsdiff\n${readOfDiff("LICENSE")}*/`;
-bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./libesm/diff/array.js";');
+// The comparison of drafts imports this. It is part of the package, so that an app need not install it.
+const diffEntry = `export { diffArrays } from ${JSON.stringify(join(DIFF, "libesm/diff/array.js"))};`;
+const diffLicence = `/*! jsdiff\n${readFileSync(join(DIFF, "LICENSE"), "utf8")}*/`;
+await bundle("dist/diff.min.mjs", diffEntry, {}, { postBanner: diffLicence, sourcemap: false });
 write("dist/diff.min.d.mts", `${LICENCE}export function diffArrays(before: string[], after: string[], options: { maxEditLength: number }):
   { value: string[]; added?: boolean; removed?: boolean }[] | undefined;\n`);
+
+// The elements with their client, as the one script that a page needs, and what that loads on demand.
+await bundle("dist/elements.min.js", 'export * from "./elements.js";', { ...COMPARISON, "./no-websocket.js": "./no-websocket.min.mjs" });
+await bundle("dist/no-websocket.min.mjs", 'export * from "./transport/no-websocket.js";', {});
+await bundle("dist/draft-comparison.min.mjs", 'export * from "./elements/draft-comparison.js";', {});
+for (const script of ["dist/rtm-locks.min.js", "dist/elements.min.js"]) serve(script, read(script));

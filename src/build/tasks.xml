@@ -29,7 +29,7 @@
   </target>
 
   <!-- Puts the SDK among the resources of the jar: as single files, and as the package that a node serves. -->
-  <target name="sdk">
+  <target name="sdk" depends="npm-ci">
     <property name="sdk.served" location="target/sdk-served"/>
     <delete dir="${sdk.served}"/>
     <npm><arg line="run --silent sdk --"/><arg file="${sdk.served}"/></npm>

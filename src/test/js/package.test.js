@@ -37,7 +37,13 @@ function sizeOfApp(contents, external = ["./no-websocket.js", "./draft-compariso
   return gzipSync(execFileSync(join(SDK, "../../node_modules/.bin/esbuild"), options, { cwd: SDK, input: contents })).length;
 }
 
-test("sizes_areReported_andAnAppShipsOnlyWhatItImports", (context) => {
+/** Reports the sizes, and checks their limits. After raising a limit, update the figures in reference/sdk.md. */
+function assertSizes(context, sizes, limitsKiB) {
+  context.diagnostic(JSON.stringify(sizes));
+  assert.deepEqual(Object.entries(sizes).filter(([name, bytes]) => !(bytes <= 1024 * limitsKiB[name])), []);
+}
+
+test("app_shipsOnlyWhatItImports_withinTheLimits", (context) => {
   const client = 'export { default } from "./rtm-locks.js";';
   const sizes = {
     client: sizeOfApp(client),
@@ -47,8 +53,14 @@ test("sizes_areReported_andAnAppShipsOnlyWhatItImports", (context) => {
     withElements: sizeOfApp('export * from "./elements.js";'),
     withFallbackInOneFile: sizeOfApp(client, []),
   };
-  context.diagnostic(JSON.stringify(sizes));
+  assertSizes(context, sizes, { client: 51, withHandle: 70, withHooks: 72, withBar: 83, withElements: 97, withFallbackInOneFile: 54 });
   assert.ok(sizes.client < sizes.withHandle && sizes.withHandle < Math.min(sizes.withHooks, sizes.withElements));
+});
+
+test("bundlesThatANodeServes_areWithinTheLimits", (context) => {
+  const limitsKiB = { "rtm-locks": 50.5, "handle": 22.5, "bar": 12, "elements": 91 };
+  const sizes = Object.keys(limitsKiB).map((name) => [name, gzipSync(read(`dist/${name}.min.js`)).length]);
+  assertSizes(context, Object.fromEntries(sizes), limitsKiB);
 });
 
 test("statusBar_isOnlyInItsOwnBundles", () => {
@@ -56,9 +68,11 @@ test("statusBar_isOnlyInItsOwnBundles", () => {
   assert.deepEqual(names.filter((name) => read(`dist/${name}.min.js`).includes("rtm-lock-bar")), names.slice(3));
 });
 
-test("comparisonOfDrafts_isLoadedOnDemand", () => {
+test("comparisonOfDrafts_isLoadedOnDemand_asOneFileWithTheLicenceOfItsLibrary", () => {
   const names = ["bar.min.js", "react-bar.min.js", "vue-bar.min.js", "elements.min.js", "draft-comparison.min.mjs"];
-  assert.deepEqual(names.filter((name) => read(`dist/${name}`).includes("diff.min.mjs")), names.slice(-1));
+  assert.deepEqual(names.filter((name) => read(`dist/${name}`).includes("maxEditLength")), names.slice(-1));
+  assert.match(read("dist/draft-comparison.min.mjs"), /jsdiff\nBSD 3-Clause License/);
+  assert.doesNotMatch(read("dist/draft-comparison.min.mjs"), /\bimport\b/);
 });
 
 test("handleBundle_worksWithTheClientOfAnother_andUsesItsErrors", async (context) => {

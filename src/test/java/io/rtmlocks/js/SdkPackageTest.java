@@ -53,7 +53,7 @@ class SdkPackageTest {
         node.close();
     }
 
-    /** npm then builds the package itself, with its own esbuild. */
+    /** npm then builds the package itself, with its own Rolldown. */
     @Test
     @Tag(Tags.EXTERNAL)
     void packageFromAGitUrl_hasTheSameBundlesLicenceAndReadme(@TempDir Path directory) throws Exception {

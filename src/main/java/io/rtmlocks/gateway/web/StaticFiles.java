@@ -219,18 +219,20 @@ public final class StaticFiles {
         if (name.endsWith(".tgz")) {
             if (!files.containsKey(SdkPackage.LATEST)) {
                 SdkPackage sdk = SdkPackage.read();
-                StaticFile file = new StaticFile(sdk.tarball(), sdk.path());
+                StaticFile file = new StaticFile(sdk.tarball(), null, sdk.path());
                 files.put(SdkPackage.LATEST, cache(sdk.path(), file));
             }
             return Optional.ofNullable(files.get(name));
         }
-        return read(name).map(content -> cache(name, new StaticFile(content)));
+        // The JDK cannot write Brotli, so the build compresses the SDK's scripts.
+        Buffer brotli = read(name + ".br").orElse(null);
+        return read(name).map(content -> cache(name, new StaticFile(content, brotli, "")));
     }
 
     /** @return the file that another thread has cached meanwhile, or else this one */
     private StaticFile cache(String name, StaticFile file) {
         return files.computeIfAbsent(name, _ -> {
-            onCached.accept((long) file.content.length() + file.gzip.length());
+            onCached.accept(file.bytes());
             return file;
         });
     }
@@ -251,21 +253,27 @@ public final class StaticFiles {
 
         private final Buffer content;
         private final Buffer gzip;
+        private final @Nullable Buffer brotli;
         private final String entityTag;
         private final String location;
 
         StaticFile(Buffer content) {
-            this(content, "");
+            this(content, null, "");
         }
 
         /** @param location the permanent URL of this content; empty if it has none */
-        StaticFile(Buffer content, String location) {
+        StaticFile(Buffer content, @Nullable Buffer brotli, String location) {
             this.location = location;
             this.content = content;
             this.gzip = gzip(content);
+            this.brotli = brotli;
             CRC32 checksum = new CRC32();
             checksum.update(content.getBytes());
             this.entityTag = String.format(Locale.ROOT, "\"%08x-%x\"", checksum.getValue(), content.length());
+        }
+
+        long bytes() {
+            return (long) content.length() + gzip.length() + (brotli == null ? 0 : brotli.length());
         }
 
         private static Buffer gzip(Buffer content) {
@@ -294,18 +302,23 @@ public final class StaticFiles {
                 response.setStatusCode(HttpURLConnection.HTTP_NOT_MODIFIED).end();
                 return;
             }
-            boolean isCompressed = gzip.length() < content.length() && acceptsGzip(request);
-            if (isCompressed) {
+            Buffer body = content;
+            if (brotli != null && accepts(request, "br")) {
+                response.putHeader(HttpHeaders.CONTENT_ENCODING, "br");
+                body = brotli;
+            } else if (gzip.length() < content.length() && accepts(request, "gzip")) {
                 response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip");
+                body = gzip;
             }
-            Buffer body = isCompressed ? gzip : content;
             response.putHeader(HttpHeaders.CONTENT_LENGTH, String.valueOf(body.length()))
                     .end(body);
         }
 
-        private static boolean acceptsGzip(HttpServerRequest request) {
+        private static boolean accepts(HttpServerRequest request, String encoding) {
             String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
-            return accepted != null && accepted.contains("gzip") && !accepted.matches(".*gzip *; *q=0(\\.0*)?( *,.*)?");
+            return accepted != null
+                    && accepted.contains(encoding)
+                    && !accepted.matches(".*" + encoding + " *; *q=0(\\.0*)?( *,.*)?");
         }
     }
 }

@@ -105,7 +105,7 @@ class StaticFilesTest {
     @Test
     void sdk_isOneCompressedFile_thatABrowserLoadsOnce() throws IOException, InterruptedException {
         HttpResponse<String> plain = request("GET", "/sdk/rtm-locks.js");
-        HttpResponse<String> compressed = request("GET", "/sdk/rtm-locks.js", "Accept-Encoding", "br, gzip");
+        HttpResponse<String> compressed = request("GET", "/sdk/rtm-locks.js", "Accept-Encoding", "deflate, gzip");
         String entityTag = plain.headers().firstValue("etag").orElseThrow();
         HttpResponse<String> known = request("GET", "/sdk/rtm-locks.js", "If-None-Match", "\"other\", W/" + entityTag);
 
@@ -121,6 +121,20 @@ class StaticFilesTest {
                         .headers()
                         .map())
                 .doesNotContainKey("content-encoding");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rtm-locks.js", "handle.js", "bar.js", "dist/rtm-locks.min.js", "dist/elements.min.js"})
+    void sdk_isSmallerForABrowserThatAcceptsBrotli(String name) throws IOException, InterruptedException {
+        var brotli = request("GET", "/sdk/" + name, "Accept-Encoding", "gzip, deflate, br, zstd")
+                .headers();
+        var gzip = request("GET", "/sdk/" + name, "Accept-Encoding", "gzip, br;q=0")
+                .headers();
+
+        assertThat(brotli.firstValue("content-encoding")).hasValue("br");
+        assertThat(gzip.firstValue("content-encoding")).hasValue("gzip");
+        assertThat(brotli.firstValueAsLong("content-length").orElseThrow())
+                .isLessThan(gzip.firstValueAsLong("content-length").orElseThrow());
     }
 
     @Test
