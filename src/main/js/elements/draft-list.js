@@ -29,14 +29,13 @@ import { idOf } from "./ledger.js";
  * @property {(offers: Offer[]) => void} useAll restores several drafts in one step
  */
 
+/** After the comparison has failed to load, the first update of a list after this long tries again. */
+const RETRY_MS = 3000;
+
 let lists = 0;
 
 /** Null if it could not be loaded. @type {typeof import("./draft-comparison.js") | null | undefined} */
 let comparison;
-
-async function loadComparison() {
-  comparison = await import("./draft-comparison.js").catch(() => null);
-}
 
 /** @param {DraftListOptions} options */
 export function createDraftList({ say, onDraftSettled, useAll }) {
@@ -45,6 +44,14 @@ export function createDraftList({ say, onDraftSettled, useAll }) {
   /** @type {Offer[]} */
   let offers = [];
   let shown = "";
+  let nextLoadAt = 0;
+
+  async function loadComparison() {
+    nextLoadAt = Infinity;
+    comparison = await import("./draft-comparison.js").catch(() => comparison ?? null);
+    nextLoadAt = Date.now() + RETRY_MS;
+    show(offers);
+  }
 
   /** @param {Line["text"]} text @param {() => void} settle */
   const createChoice = (text, settle) => {
@@ -103,11 +110,11 @@ export function createDraftList({ say, onDraftSettled, useAll }) {
   function show(latest) {
     offers = latest;
     const hasChoice = offers.some(({ choice }) => choice);
-    const awaitsComparison = hasChoice && comparison === undefined;
-    const key = JSON.stringify([say({ text: "drafts" }), awaitsComparison, offers.map((offer) => [offer, !offer.use])]);
+    if (hasChoice && !comparison && Date.now() >= nextLoadAt) loadComparison();
+    const comparisonState = hasChoice && [comparison === undefined, comparison === null];
+    const key = JSON.stringify([say({ text: "drafts" }), comparisonState, offers.map((offer) => [offer, !offer.use])]);
     if (key === shown) return;
     shown = key;
-    if (awaitsComparison) loadComparison().then(() => show(offers));
 
     element.hidden = !offers.length;
     const title = say({ text: offers.every(({ isUnsaved }) => isUnsaved) ? "drafts" : "earlierDrafts" });

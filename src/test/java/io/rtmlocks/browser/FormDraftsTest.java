@@ -117,6 +117,27 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void comparisonThatFailsToLoad_leavesTheChoice_andIsLoadedAgain() {
+        Page alice = openRecord("alice", "editing");
+        alice.fill(TITLE, "By Alice");
+        site.record.set("title", "By Bob");
+        makeStale(alice);
+        alice.route("**/draft-comparison.min.mjs", route -> route.abort());
+        part(alice, "reload").click();
+
+        assertThat(part(alice, "overwrite-draft")).isVisible();
+        assertThat(part(alice, "draft-text")).hasText("By Alice");
+        assertThat(part(alice, "draft-stored")).hasCount(0);
+
+        alice.unroute("**/draft-comparison.min.mjs");
+        alice.waitForCondition(() -> {
+            alice.locator(BODY).press("x");
+            return part(alice, "draft-stored").isVisible();
+        });
+        assertThat(part(alice, "draft-stored")).hasText("By Bob");
+    }
+
+    @Test
     void back_neverPutsOldTextIntoANewVersion() {
         site.lockAttributes = "warn-only";
         Page alice = openRecord("alice", "editing");
