@@ -10,7 +10,6 @@ import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.Seeds;
-import io.rtmlocks.harness.Tags;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.Test;
  * killed after its grace period; the lock is not released while a process runs; SIGTERM is sent once, and SIGKILL early only for a loss;
  * a loss is reported once, with a cause that happened; {@code exec} ends.
  */
-@Tag(Tags.SIMULATION)
 class ExecSimulationTest {
     private static final Seeds SEEDS = new Seeds(150, 500, 5_000);
     private static final long STEP_MILLIS = 50;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The nodes agree on one bootstrap, and on where the replicas should be. Only reports are real here, and replicas are made up. */
+@Tag(Tags.SIMULATION)
 class ClusterStateTest {
 
     private static final int SIZE = 3;

@@ -3,16 +3,19 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that has missed the reply to its first login resumes the session with its key (protocol/sessions.md). */
+@Tag(Tags.SIMULATION)
 class SessionKeyTest {
     private static final long ACQUIRE_ID = 100;
 

@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -12,11 +13,13 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A session costs only the shards that it uses, wherever it resumes, and an idle one costs none. */
+@Tag(Tags.SIMULATION)
 class SessionShardsInClusterTest {
 
     private static final int SHARDS = 8;

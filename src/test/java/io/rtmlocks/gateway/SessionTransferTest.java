@@ -3,14 +3,17 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A session moves between nodes: one node has it at a time, and its locks, losses and waits move with it (protocol/sessions.md). */
+@Tag(Tags.SIMULATION)
 class SessionTransferTest {
     private static final int NODES = 3;
 

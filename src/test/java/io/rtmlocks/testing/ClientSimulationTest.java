@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.Seeds;
-import io.rtmlocks.harness.Tags;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -13,12 +12,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link ClientSimulation}. {@code -Drtm.trace=true} prints its events. */
-@Tag(Tags.SIMULATION)
 class ClientSimulationTest {
     private static final Seeds SEEDS = new Seeds(10, 20, 40);
 

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
  * and one with their clean forms and without the calls that have none. They and their clients must agree after each call.
  */
 @Tag(Tags.SLOW)
-@Tag(Tags.SIMULATION)
 class LooseValuesPropertyTest {
     private static final Seeds SEEDS = new Seeds(10, 30, 200);
     private static final int CALLS = 200;

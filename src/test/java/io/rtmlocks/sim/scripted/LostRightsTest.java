@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Alice owns a lock with a ttl of 20 s when she gets a token that does not cover its channel. */
+@Tag(Tags.SIMULATION)
 class LostRightsTest {
 
     private static final int FORBIDDEN = -14_010;
