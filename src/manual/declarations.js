@@ -1,27 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Writes reference pages from the type declarations of the SDK and from the public classes of the Java client. Each declaration and each
- * of its members gets a heading, its signature, and the text of its comment. Both rely on the indentation that the linters enforce.
+ * of its members gets a heading, its signature, and the text of its comment. Java is read by the indentation that its formatter enforces.
  */
-import { posix } from "node:path";
 import { inheritedMembersOf } from "./inheritance.js";
 import { linkBetween } from "./layout.js";
 import { INHERITED_COLUMN, codeBlock, slugOf, tableOf } from "./markdown.js";
+import { readTypes } from "./typescript.js";
 /** @import { LinkOfType } from "./markdown.js" */
-
-/**
- * @typedef {{ name: string, comment: string, signature: string }} Declaration
- * @typedef {Declaration & { file: string, members: Declaration[] }} Type a top-level declaration in a `.d.ts` file
- */
+/** @import { Declaration, Type } from "./typescript.js" */
 
 const COMMENT = String.raw`(?:/\*\*(?<comment>(?:[^*]|\*(?!/))*)\*/\s*)?`;
-/** A line that is not indented, up to the next such line that does not close it. */
-const TOP_LEVEL = new RegExp(String.raw`^${COMMENT}(?<code>[a-z].*(?:\n(?:[ }\])].*|(?=\n )))*)`, "gm");
-/** The same, one level further in. */
-const MEMBER = new RegExp(String.raw`^ {2}${COMMENT}(?<code>[\w"[].*(?:\n {2}[ }\])].*)*)`, "gm");
-const KEYWORDS = /^(?:(?:export|default|declare|abstract|interface|class|type|function|const|readonly|static|get) )*/;
-const METHOD = /^\w+\??[(<]/;
-const IMPORT = /^import (?<names>[^;]*) from "(?<module>[^"]*)\.js";/gm;
 const JAVA_DECLARATION = new RegExp(String.raw`^(?<indent> *)${COMMENT}(?:@.*\s+)*(?<code>public [^{;=]*)`, "gm");
 /** The methods of an interface are public without saying so. */
 const JAVA_ABSTRACT = /^( +)(?!public|private|return|throw)(?=[\w<>?]+ \w+\(.*\)(?: throws [\w, ]+)?;$)/gm;
@@ -67,34 +56,12 @@ const sectionsOf = (declarations, language, linkOfType) =>
     inherited,
   ]);
 
-/** @param {string} code */
-const nameOf = (code) => code.replace(KEYWORDS, "").match(/^[\w$]+|^"[^"]*"|^\[[^\]]*\]/)?.[0] ?? "";
-
-/** @param {Record<string, string>} match of `TOP_LEVEL` */
-function withMembers({ comment, code }) {
-  const name = nameOf(code);
-  const [, head, body] = code.match(/^((?:export |default |declare )*(?:interface|class) [^]*?) \{\n([^]*)\}$/) ?? [code, code, ""];
-  const members = matchesIn(body, MEMBER).map((member) =>
-    ({ name: `${name}.${nameOf(member.code)}`, comment: textOf(member.comment), signature: member.code.replaceAll("\n  ", "\n") }));
-  return { name, comment: textOf(comment), signature: head, members };
-}
-
 /**
  * @param {Map<string, string>} sources the text of each `.d.ts` file, by its path
  * @returns {{ file: string, sections: string[], linkOfType: LinkOfType }[]} blocks of Markdown, with links relative to the file
  */
 export function typeReference(sources) {
-  const types = [...sources].flatMap(([file, source]) => matchesIn(source, TOP_LEVEL)
-    .filter(({ code }) => !/^(import|export (type )?[{*])/.test(code)).map((match) => ({ ...withMembers(match), file })));
-  const imports = new Map([...sources].map(([file, source]) => [file, matchesIn(source, IMPORT)]));
-
-  /** @type {import("./inheritance.js").FindType} */
-  function find(name, file) {
-    const imported = imports.get(file)?.find(({ names }) => names.match(/\w+/g)?.includes(name));
-    if (imported) return find(name, posix.join(posix.dirname(file), `${imported.module}.d.ts`));
-    return types.find((type) => type.file === file && type.name === name);
-  }
-
+  const { types, find } = readTypes(sources);
   return [...sources.keys()].map((file) => {
     /** @param {Type} type @param {string} [heading] */
     const linkTo = (type, heading = type.name) => `${type.file === file ? "" : linkBetween(file, type.file)}#${slugOf(heading)}`;
@@ -104,15 +71,15 @@ export function typeReference(sources) {
       return type && linkTo(type);
     };
     /** @param {import("./inheritance.js").Member} member */
-    const rowOf = ({ name, declaration, owner, isOptional }) => [
-      `[\`${name}${isOptional ? "?" : ""}${METHOD.test(declaration.signature) ? "()" : ""}\`](${linkTo(owner, declaration.name)})`,
+    const rowOf = ({ name, comment, owner, isOptional, isMethod }) => [
+      `[\`${name}${isOptional ? "?" : ""}${isMethod ? "()" : ""}\`](${linkTo(owner, `${owner.name}.${name}`)})`,
       `[\`${owner.name}\`](${linkTo(owner)})`,
-      proseOf(declaration.comment, "ts").split(/\n\n|\n- /)[0],
+      proseOf(textOf(comment), "ts").split(/\n\n|\n- /)[0],
     ];
     const declarations = types.filter((type) => type.file === file).flatMap((type) => [
       { ...type, inherited: tableOf([INHERITED_COLUMN, "from", "meaning"], inheritedMembersOf(type, find).map(rowOf)) },
-      ...type.members,
-    ]);
+      ...type.members.map((member) => ({ ...member, name: `${type.name}.${member.name}` })),
+    ]).map((declaration) => ({ ...declaration, comment: textOf(declaration.comment) }));
     return { file, sections: sectionsOf(declarations, "ts", linkOfType), linkOfType };
   });
 }

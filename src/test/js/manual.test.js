@@ -102,7 +102,7 @@ public final class Grant extends Base {
 `;
 
 /** The manual with the page guides/a.md. */
-function siteWith(markdown) {
+function siteWith(markdown, moreFiles) {
   const files = {
     "conf/rtm-locks.yaml": CONFIGURATION,
     "conf/nginx.conf": "",
@@ -123,6 +123,7 @@ function siteWith(markdown) {
     "src/docs/reference/sdk.md": "# SDK\n\n## Entry points\n\n- [Testing](../../main/js/testing/index.d.ts)",
     "src/docs/b.md": "# B",
     "src/docs/guides/a.md": markdown,
+    ...moreFiles,
   };
   const { texts, copies } = createSite({
     list: (folder) => Object.keys(files).filter((path) => path.startsWith(`${folder}/`)).map((path) => path.slice(folder.length + 1)),
@@ -193,6 +194,17 @@ test("types_becomeAPage_withASectionForEachMember", () => {
   assertContains(types, '<h3 id="optionsopen">', "One form.", "Another form.");
   assert.doesNotMatch(types, /optionsopen-1|import/);
   assert.deepEqual(search("saveAfterMs").map(({ href }) => href), ["reference/sdk/handle.md#optionssaveafterms"]);
+});
+
+test("types_areReadInAnyLayout_andUnderTheNamesOfTheirImports", () => {
+  const types = `import type { Options as Base } from "./handle.js";
+    export interface Options extends Base {
+// Not for users.
+/** Größe ≤ 1 */ size: 1;
+\t/** The last. */ last(): void }`;
+  const page = siteWith("# A", { "src/main/js/server.d.ts": types }).texts.get("reference/sdk/server.md.html");
+  assertContains(page, '<h3 id="optionssize">', "<p>Größe ≤ 1</p>", '<h3 id="optionslast">', "<p>The last.</p>");
+  assertContains(page, '<a href="handle.md#options">Base</a>', 'href="handle.md#optionssaveafterms"');
 });
 
 test("type_listsItsInheritedMembers", () => {
