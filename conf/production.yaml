@@ -6,3 +6,4 @@ http:
   allowedOrigins: ["https://app.example.com"]
 
 # Your backend signs the login tokens. To accept those of an identity provider, append its file from identity-providers/ here.
+# Tokens may last up to seven days. If yours are always shorter, lower auth.tokenLifeMaxSeconds, for example to 2h.
