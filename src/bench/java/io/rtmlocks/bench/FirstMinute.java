@@ -43,6 +43,7 @@ final class FirstMinute {
             values.put(
                     Measure.COMPILER_SECONDS,
                     (ProcessStatistics.compilerMillis(servers.pids()) - compilerMillis) / 1e3);
+            values.put(Measure.READY_MILLIS, servers.readyMillis());
             values.put(Measure.NODE_RSS_MIB, servers.residentMibPerNode());
             return values;
         }

@@ -76,8 +76,10 @@ final class Servers implements AutoCloseable {
                 .onExit()
                 .orTimeout(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
+        long startNanos = System.nanoTime();
         processes.set(number, startProcess(number));
         endpoints.set(number, awaitReady(number));
+        readyNanos = System.nanoTime() - startNanos;
     }
 
     private Process startProcess(int number) throws IOException {
@@ -179,7 +181,7 @@ final class Servers implements AutoCloseable {
         return deaths;
     }
 
-    /** From the start of the first process until the last was ready. */
+    /** In the latest start or restart, from the start of the first process until the last was ready. */
     double readyMillis() {
         return readyNanos / 1e6;
     }

@@ -10,4 +10,14 @@ record StartUp(String name) implements FreshServersWorkload {
     public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
         return Map.of(Measure.READY_MILLIS, servers.readyMillis());
     }
+
+    /** One node of an idle cluster is stopped, and started again on its data folder. */
+    record OfRestartedNode(String name) implements FreshServersWorkload {
+        @Override
+        public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
+            Usage.awaitBalance(stage, servers);
+            servers.restart(0);
+            return Map.of(Measure.READY_MILLIS, servers.readyMillis());
+        }
+    }
 }

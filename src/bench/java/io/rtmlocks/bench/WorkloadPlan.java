@@ -46,7 +46,8 @@ final class WorkloadPlan {
         add(new SteadyPush("push-hall-10", 1, 1_000, 10), List.of(nats, floor, inMemory, threeNodes));
         add(new SteadyPush("push-hall-100", 1, 1_000, 100), List.of(nats, floor, inMemory, threeNodes));
         add(new HeldLocks("held-50000", 5_000, 10), List.of(inMemory));
-        add(new StartUp("start"), List.of(onDisk));
+        add(new StartUp("start"), List.of(onDisk, threeNodes));
+        add(new StartUp.OfRestartedNode("restart-one"), List.of(threeNodes));
         add(new Restart("restart-50000", 5_000, 10), List.of(onDisk));
         add(new ScalingOut("scaling"), List.of(threeNodes, largerClusters));
         Stream.concat(PAGE_WORKLOADS.stream(), selected.stream()).distinct().forEach(this::addPageWorkload);
