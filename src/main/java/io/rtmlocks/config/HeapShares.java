@@ -4,14 +4,20 @@ package io.rtmlocks.config;
 /**
  * Divides a node's heap among everything that clients can make the node keep in memory. The shares add up to the size of the heap, so the
  * node does not run out of memory even if all of them are full at once. The manual has the same figures in architecture.md.
+ *
+ * @param hasCompressedPointers false with a heap of 32 GiB or more, or with ZGC. Objects then take more heap than their estimates. The
+ *     connections make up for all of that, so that the room for stored state depends only on the size of the heap
  */
-public record HeapShares(long heapBytes) {
+public record HeapShares(long heapBytes, boolean hasCompressedPointers) {
 
     /** The heap that an idle node needs. */
     public static final long PROCESS_BYTES = 24L << 20;
 
     /** The heap for one connection with a session and two subscriptions, not counting its buffers. */
     public static final int CONNECTION_BYTES = (14 << 10) + 512;
+
+    /** Without compressed pointers, an object takes up to this many times its estimate. */
+    private static final double WIDE_POINTERS_FACTOR = 1.25;
 
     private static final int STATE_DIVISOR = 4;
     private static final int BUFFER_DIVISOR = 8;
@@ -20,9 +26,24 @@ public record HeapShares(long heapBytes) {
     private static final int CONNECTIONS_MIN = 500;
     private static final int SNAPSHOT_EVERY_BYTES_MIN = 128 << 10;
 
+    /** The shares of a heap with compressed pointers. */
+    public HeapShares(long heapBytes) {
+        this(heapBytes, true);
+    }
+
     /** The shares of this process. */
     public static HeapShares current() {
-        return new HeapShares(Runtime.getRuntime().maxMemory());
+        return new HeapShares(
+                Runtime.getRuntime().maxMemory(), System.getProperty("java.vm.compressedOopsMode") != null);
+    }
+
+    public HeapShares withHeapBytes(long bytes) {
+        return new HeapShares(bytes, hasCompressedPointers);
+    }
+
+    /** The most heap that objects take whose estimates add up to these bytes. */
+    public long heapBytesOf(long estimatedBytes) {
+        return hasCompressedPointers ? estimatedBytes : (long) (estimatedBytes * WIDE_POINTERS_FACTOR);
     }
 
     /** The budget for replicated state, unless {@code limits.stateBytes} sets it. */
@@ -58,7 +79,8 @@ public record HeapShares(long heapBytes) {
 
     /** The number of connections that fit into the rest of the heap. It is the default of {@code limits.connections}. */
     public int connections() {
-        long restBytes = heapBytes - PROCESS_BYTES - stateBytes() - bufferBytes() - logBytes() - historyBytes();
-        return Math.clamp(restBytes / CONNECTION_BYTES, CONNECTIONS_MIN, Integer.MAX_VALUE);
+        long objectBytes = heapBytesOf(PROCESS_BYTES + stateBytes() + logBytes() + historyBytes());
+        long restBytes = heapBytes - objectBytes - bufferBytes();
+        return Math.clamp(restBytes / heapBytesOf(CONNECTION_BYTES), CONNECTIONS_MIN, Integer.MAX_VALUE);
     }
 }

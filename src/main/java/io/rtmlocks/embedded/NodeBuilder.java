@@ -119,7 +119,8 @@ public final class NodeBuilder {
         }
         defaults.put(ConfigKey.HTTP_PORT, 0);
         defaults.put(ConfigKey.MANAGEMENT_PORT, 0);
-        HeapShares half = new HeapShares(HeapShares.current().heapBytes() / 2);
+        HeapShares whole = HeapShares.current();
+        HeapShares half = whole.withHeapBytes(whole.heapBytes() / 2);
         defaults.put(ConfigKey.LIMITS_STATE_BYTES, half.stateBytes());
         defaults.put(ConfigKey.LIMITS_BUFFER_BYTES, Math.min(Integer.MAX_VALUE, half.bufferBytes()));
         defaults.put(ConfigKey.LIMITS_CONNECTIONS, half.connections());

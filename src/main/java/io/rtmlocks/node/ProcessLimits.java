@@ -90,7 +90,8 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
         if (connectionsForDescriptors(config) < expected) {
             LogEvent.FEW_DESCRIPTORS.log(LOG, "descriptors", fileDescriptors, "connections", limits.connections());
         }
-        if (!isDefault && limits.connections() > new HeapShares(heapBytes).connections()) {
+        HeapShares shares = HeapShares.current().withHeapBytes(heapBytes);
+        if (!isDefault && limits.connections() > shares.connections()) {
             LogEvent.SMALL_HEAP.log(LOG, "heapMiB", heapBytes >> 20, "connections", limits.connections());
         }
     }

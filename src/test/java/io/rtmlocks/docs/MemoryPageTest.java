@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.memory.StateBudget;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,5 +35,20 @@ class MemoryPageTest {
         long sumBytes = figures.stream().limit(5).mapToLong(mib -> mib << 20).sum()
                 + figures.get(5) * HeapShares.CONNECTION_BYTES;
         assertThat(sumBytes).isBetween(shares.heapBytes() - HeapShares.CONNECTION_BYTES, shares.heapBytes());
+    }
+
+    @Test
+    void withoutCompressedPointers_onlyTheConnectionsGetLess() {
+        HeapShares usual = new HeapShares(40L << 30);
+        HeapShares wide = new HeapShares(usual.heapBytes(), false);
+        long objectBytes = HeapShares.PROCESS_BYTES
+                + wide.stateBytes()
+                + wide.logBytes()
+                + wide.historyBytes()
+                + (long) wide.connections() * HeapShares.CONNECTION_BYTES;
+
+        assertThat(wide.stateBytes()).isEqualTo(usual.stateBytes());
+        assertThat(100L * wide.connections() / usual.connections()).isEqualTo(67);
+        assertThat(wide.heapBytesOf(objectBytes) + wide.bufferBytes()).isLessThanOrEqualTo(wide.heapBytes());
     }
 }

@@ -7,6 +7,7 @@ import static io.rtmlocks.lock.TableFiller.setLock;
 import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
@@ -37,8 +38,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * For each kind of state, the estimate is at least what a table really takes, together with the encoded copies that a replica keeps, and
- * not more than twice as much. Without compressed pointers, as in a heap of 32 GiB or more, a table may take a quarter more than its
- * estimate. A process of its own measures the heap, so that nothing else changes it.
+ * not more than twice as much. That holds for each layout of objects, with what {@link HeapShares} adds for wide pointers. A process of
+ * its own measures the heap, so that nothing else changes it.
  */
 @Tag(Tags.PROCESS)
 class StateBytesTest {
@@ -197,12 +198,17 @@ class StateBytesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-XX:+UseCompressedOops, 100", "-XX:-UseCompressedOops, 80"})
-    void estimate_isCloseToTheRealHeap(String pointers, int percentMin) throws IOException, InterruptedException {
+    @CsvSource({
+        "-XX:+UseCompressedOops, -XX:+UseCompactObjectHeaders",
+        "-XX:+UseCompressedOops, -XX:-UseCompactObjectHeaders",
+        "-XX:-UseCompressedOops, -XX:-UseCompactObjectHeaders"
+    })
+    void estimate_isCloseToTheRealHeap(String pointers, String headers) throws IOException, InterruptedException {
         ProcessBuilder measurement = new ProcessBuilder(
                         PackagedJar.JAVA,
                         "-Xmx200m",
                         pointers,
+                        headers,
                         "-XX:+UseSerialGC",
                         "-XX:MarkSweepAlwaysCompactCount=1",
                         "-XX:-UseTLAB",
@@ -221,7 +227,7 @@ class StateBytesTest {
         assertThat(lines)
                 .allSatisfy(line -> assertThat(Integer.parseInt(line.substring(0, line.indexOf('%'))))
                         .as(line)
-                        .isBetween(percentMin, 200));
+                        .isBetween(100, 200));
     }
 
     /** Prints the estimate of each workload as a percentage of the real heap. */
@@ -238,8 +244,9 @@ class StateBytesTest {
                 // frees.
                 List<LockTable> table =
                         new ArrayList<>(List.of(SnapshotCodec.decode(parts).toTable()));
-                long estimate =
-                        table.get(0).ledger.bytes() + table.get(0).callRecords().bytes();
+                long estimate = HeapShares.current()
+                        .heapBytesOf(table.get(0).ledger.bytes()
+                                + table.get(0).callRecords().bytes());
                 long withTable = liveBytes();
                 table.clear();
                 long heapBytes = withTable - liveBytes();
