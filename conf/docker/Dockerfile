@@ -35,7 +35,7 @@ RUN sed -i 's,^  dir: ""$,  dir: /var/lib/rtm-locks,' target/rtm-locks/conf/rtm-
 FROM $BASE_IMAGE
 RUN useradd --system --uid 10001 --no-create-home --shell /usr/sbin/nologin rtm-locks \
     && install -d -m 700 -o 10001 /var/lib/rtm-locks
-# The content of the archive: the jar, its Java runtime, the class archive and the launcher.
+# The content of the archive: the jar, its Java runtime, the AOT caches and the launcher.
 COPY --from=build /src/target/rtm-locks /opt/rtm-locks
 WORKDIR /opt/rtm-locks
 USER 10001

@@ -15,7 +15,7 @@
 #   rtm-locks-VERSION-sources.tar.gz           the sources, from which all other files are built
 #   SHA256SUMS                                 the checksums, for `sha256sum --check`
 #
-# The same commit and the same tools give the same checksums, except for the archive, whose class archive comes from a training run.
+# The same commit and the same tools give the same checksums, except for the archive, whose AOT caches come from a training run.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 

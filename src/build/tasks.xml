@@ -105,17 +105,19 @@
     <node><arg line="src/build/complete-sbom.js libraries"/><arg file="${sbom}"/><arg file="${project.build.outputDirectory}/META-INF/libraries"/></node>
   </target>
 
-  <!-- The download: the jar, a trimmed Java runtime, a class archive, and the launcher. -->
+  <!-- The download: the jar, a trimmed Java runtime, the AOT caches, and the launcher. -->
   <target name="archive">
     <property name="home" location="target/rtm-locks"/>
     <property name="modules" value="java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml,jdk.charsets,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported"/>
     <!-- For jcmd, JMX, Flight Recorder, debuggers and monitoring agents, which may use any standard API. -->
     <property name="toolModules" value="java.se,jdk.httpserver,jdk.jcmd,jdk.jdwp.agent,jdk.management.agent,jdk.management.jfr,jdk.security.auth,jdk.zipfs"/>
-    <!-- The heap gets half of the memory; connection buffers, code and threads need the rest. A class archive that does not fit is ignored
-         in silence. The Base64 intrinsic is off because of CVE-2026-114938, which an archive that somebody builds with an older JDK would
-         otherwise have. Hazelcast's use of sun.misc.Unsafe would put a plain-text warning into the JSON log. Options from anywhere else
-         override these. A collector cannot be overridden, so the launcher names it. -->
-    <property name="defaults" value="-XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError -XX:-UseBASE64Intrinsics --sun-misc-unsafe-memory-access=allow -Xlog:disable -Xlog:all=warning,cds*=off:stderr"/>
+    <!-- Options from anywhere else override these. A collector and a cache cannot be overridden, so the launcher names them.
+         - The heap gets half of the memory; connection buffers, code and threads need the rest. Its limit keeps pointers compressed, which
+           the AOT caches need.
+         - A cache stays at its own address, because moving it would copy it into each process. One that does not fit is ignored in silence.
+         - The Base64 intrinsic is off because of CVE-2026-114938, which an archive that is built with an older JDK would otherwise have.
+         - Hazelcast's use of sun.misc.Unsafe would put a plain-text warning into the JSON log. -->
+    <property name="defaults" value="-XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=29g -XX:+UseCompactObjectHeaders -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:+ExitOnOutOfMemoryError -XX:-UseBASE64Intrinsics --sun-misc-unsafe-memory-access=allow -Xlog:disable -Xlog:all=warning,cds*=off,aot*=off:stderr"/>
     <delete dir="${home}"/>
     <delete><fileset dir="target" includes="rtm-locks-*.tar.gz"/></delete>
 
@@ -142,8 +144,6 @@
     <exec executable="${home}/bin/replace-runtime" failonerror="true"><arg file="${java.home}"/></exec>
     <copy if:set="hasSbom" file="${sbom}" tofile="${home}/sbom.json"/>
     <node if:set="hasSbom"><arg line="src/build/complete-sbom.js runtime target/rtm-locks/sbom.json ${java.runtime.version} '${java.vendor}'"/></node>
-    <!-- The class archive records the time of the jar, and some tools keep only whole or even seconds. -->
-    <touch file="${home}/rtm-locks.jar" millis="315532802000"/>
     <node><arg value="src/build/train.js"/><arg file="${home}"/></node>
 
     <condition property="os" value="macos" else="linux"><os family="mac"/></condition>

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive runs wherever it is unpacked, through a link, on a path without Java. */
 @Tag(Tags.PROCESS)
@@ -72,13 +74,24 @@ class ArchiveIT {
     }
 
     @Test
-    void smallNode_startsFromTheClassArchive_andGrantsALock() throws Exception {
+    void smallNodeAndExec_startFromTheirCaches_andGrantALock() throws Exception {
         String smallInstallation = Files.readString(Path.of("src/main/archive/README.md"))
                 .replaceAll("(?s).*JAVA_OPTS=\"([^\"]+)\".*", "$1");
         Process node = start(smallInstallation + " -Xlog:class+load:file=classes.log", "dev", "--port", "0");
         String url = readyUrl(node).replace("http", "ws") + "rtm";
 
-        Process exec = start("", "exec", "--url", url, "--user", "alice", "--create", "c/l", "--", "echo", "it works");
+        Process exec = start(
+                "-Xlog:class+load:file=exec.log",
+                "exec",
+                "--url",
+                url,
+                "--user",
+                "alice",
+                "--create",
+                "c/l",
+                "--",
+                "echo",
+                "it works");
 
         assertThat(exec.inputReader().readLine()).as(ArchiveIT::log).isEqualTo("it works");
         assertThat(exec.waitFor()).isZero();
@@ -87,6 +100,38 @@ class ArchiveIT {
         assertThat(node.waitFor()).as(ArchiveIT::log).isZero();
         assertThat(Files.readString(directory.resolve("classes.log")))
                 .contains("io.rtmlocks.lock.LockTable source: shared objects file");
+        assertThat(Files.readString(directory.resolve("exec.log")))
+                .contains("io.rtmlocks.cli.ExecMachine source: shared objects file");
+    }
+
+    /** With {@code AOTMode=on}, Java refuses to start unless it can use the cache. */
+    @Test
+    void cache_fitsALargeMachine_andHasNoMachineCode() throws Exception {
+        Files.createSymbolicLink(directory.resolve("linked.aot"), home.resolve("node.aot"));
+        String cache = "-XX:AOTMode=on -XX:AOTCache=linked.aot";
+
+        assertThat(outputOf(
+                        cache + " -XX:MaxRAM=256g -Xms16m -XX:+PrintCommandLineFlags -Xlog:aot+codecache+init",
+                        "version"))
+                .contains("-XX:+UseCompressedOops", "-XX:+UseCompactObjectHeaders", "(format ")
+                .doesNotContainPattern("Loaded \\d+ AOT code entries");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "-XX:+UseParallelGC",
+                "-XX:+UseZGC",
+                "-Xmx40g -Xms16m",
+                "-XX:-UseCompactObjectHeaders",
+                "-Xshare:off",
+                "-XX:SharedArchiveFile=missing.jsa",
+                "--add-opens=java.base/java.util=ALL-UNNAMED"
+            })
+    void otherJavaOptions_causeNoMessage(String options) throws Exception {
+        assertThat(outputOf(options, "serve", "--help"))
+                .isEqualTo(outputOf("", "serve", "--help"))
+                .startsWith("Usage:");
     }
 
     @Test
@@ -107,18 +152,19 @@ class ArchiveIT {
     }
 
     @Test
-    void classArchiveThatDoesNotFit_isIgnoredInSilence() throws Exception {
-        Path archive = home.resolve("rtm-locks.jsa");
-        Path original = Files.move(archive, directory.resolve("original.jsa"));
+    void cacheThatDoesNotFit_isIgnoredInSilence() throws Exception {
+        Path cache = home.resolve("node.aot");
+        Path original = Files.move(cache, directory.resolve("original.aot"));
         try {
-            Files.writeString(archive, "from another JVM");
+            Files.writeString(cache, "from another JVM");
+            Files.setLastModifiedTime(cache, Files.getLastModifiedTime(original));
 
             readyUrl(start(SHORT_RUN, "dev", "--port", "0"));
 
-            assertThat(log()).doesNotContainIgnoringCase("archive");
+            assertThat(log().lines()).allMatch(line -> line.startsWith("{"));
         } finally {
-            Files.delete(archive);
-            Files.move(original, archive);
+            Files.delete(cache);
+            Files.move(original, cache);
         }
     }
 
