@@ -184,6 +184,7 @@ export class Lock {
     this.removal?.cancel();
     const owner = new Owner(this, waiter);
     this.owners.push(owner);
+    owner.session.user.owners.add(owner);
     this.lastToken = owner.token;
     const { remainder, service: { settlement, now } } = this;
     const former = kept || settlement.takeMovedGrant(owner);
@@ -198,6 +199,7 @@ export class Lock {
 
   removeOwner(/** @type {Owner} */ owner) {
     this.owners = this.owners.filter((each) => each !== owner);
+    owner.session.user.owners.delete(owner);
     this.notifier.addHold(owner);
     for (const timer of [owner.expiry, owner.holdEnd, owner.keepEnd]) timer?.cancel();
   }

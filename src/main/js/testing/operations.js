@@ -247,10 +247,10 @@ const namesIn = ({ lockName, lockNames = [lockName] }) => lockNames;
 const staleToken = (lock, token) => lock.refusal(-14006, `${lock.ownerText()}, and ${token} is not its latest fencing token`);
 
 const checkMayOwn = (/** @type {Waiter} */ waiter) => {
-  const { service, session: { userId }, locks } = waiter;
+  const { service, session, locks } = waiter;
   const added = locks.filter((lock) => !lock.isHeldByCaller(waiter)).length;
   const { "limits.locksPerUser": ownedMax } = service.settings;
-  const owned = service.locks.flatMap(({ owners }) => owners).filter(({ session }) => session.userId === userId).length;
+  const owned = session.user.owners.size;
   if (!added || owned + added <= ownedMax) return;
   const reason = `your sessions own ${owned} locks, and limits.locksPerUser allows ${ownedMax}: release some first`;
   throw new Refusal(-14001, reason, { cause: "TOO_MANY_HELD" });
@@ -278,8 +278,7 @@ const checkMayShare = (/** @type {Waiter} */ waiter) => {
 
 /** @param {Waiter} waiter @param {Lock} busy */
 const checkMayWait = (waiter, busy) => {
-  const { service, request, locks } = waiter;
-  const { userId } = waiter.session;
+  const { service, session, request, locks } = waiter;
   const { "limits.waitersPerLock": waitersMax, "limits.waitersPerUser": waitsMax } = service.settings;
   if (!request.retry && busy.isModerated)
     throw busy.refusal(-14007, "the lock is moderated: wait in its queue for an admission", "NOT_ADMITTED");
@@ -289,7 +288,7 @@ const checkMayWait = (waiter, busy) => {
     const count = `${full.waiters.length} waiters, the most that limits.waitersPerLock allows`;
     throw full.refusal(-14007, `${full.ownerText()} and its queue is full: ${count}`, "QUEUE_FULL");
   }
-  const waits = service.locks.flatMap(({ waiters }) => waiters).filter(({ session }) => session.userId === userId).length;
+  const waits = [...session.user.waiters].reduce((sum, each) => sum + each.locks.length, 0);
   if (waits + locks.length > waitsMax) {
     const count = `your sessions are already waiting for ${waits} locks, the most that limits.waitersPerUser allows`;
     throw busy.refusal(-14007, `${busy.ownerText()}, and ${count}`, "TOO_MANY_WAITS");

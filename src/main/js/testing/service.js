@@ -84,6 +84,8 @@ export class Service {
   stoppedUsers = new Set();
   /** @type {Map<string, Channel>} */
   channels = new Map();
+  /** By user. @type {Map<string, import("./session.js").User>} */
+  users = new Map();
   settlement = new Settlement(this);
   /** The failures that a test has planned with `refuseNext`, by operation. @type {Map<string, Refusal[]>} */
   refusals = new Map();
@@ -131,10 +133,6 @@ export class Service {
   }
 
   // Channels
-
-  get locks() {
-    return [...this.channels.values()].flatMap(({ locks }) => [...locks.values()]);
-  }
 
   /** @param {{ channel: string, channelType: string }} ref @returns {Channel} */
   channel({ channel: name, channelType }) {

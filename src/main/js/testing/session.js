@@ -8,6 +8,12 @@ import { Rights } from "./rights.js";
 const IS_REPEATED = /^(get|askFor|subscribe|unsubscribe)/;
 const HELD_LISTED_MAX = 500;
 
+/**
+ * @typedef {object} User what all sessions of one user have in all channels
+ * @property {Set<import("./owner.js").Owner>} owners
+ * @property {Set<import("./waiter.js").Waiter>} waiters
+ */
+
 export class Session {
   /** @type {import("./service.js").Connection} */
   connection = undefined;
@@ -37,6 +43,9 @@ export class Session {
     this.service = service;
     this.id = id;
     this.userId = userId;
+    /** @type {User} */
+    this.user = service.users.get(userId) ?? { owners: new Set(), waiters: new Set() };
+    service.users.set(userId, this.user);
   }
 
   /** The user's display name and avatar, which a real node would read from the login token. */
@@ -50,11 +59,11 @@ export class Session {
 
   /** The session's grants, oldest first. */
   grants() {
-    return this.service.locks.flatMap((lock) => lock.ownerOf(this) ?? []).sort((a, b) => a.token - b.token);
+    return [...this.user.owners].filter(({ session, isLeft }) => session === this && !isLeft).sort((a, b) => a.token - b.token);
   }
 
   waiters() {
-    return [...new Set(this.service.locks.flatMap((lock) => lock.waiterOf(this) ?? []))].sort((a, b) => a.request.id - b.request.id);
+    return [...this.user.waiters].filter(({ session }) => session === this).sort((a, b) => a.request.id - b.request.id);
   }
 
   /** The `held` and `waiting` lists for the reply to a login that resumes the session. */

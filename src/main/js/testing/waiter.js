@@ -136,6 +136,7 @@ export class Waiter {
     const { locks, request: { takeOver, timeoutMs } } = this;
     this.isAhead = !!takeOver;
     for (const lock of locks) lock.place(this);
+    this.session.user.waiters.add(this);
     const timeOut = () => this.refuse("TIMEOUT", `timed out, ${this.busyLock().ownerText()}`);
     if (timeoutMs) this.timeout = this.service.schedule(timeoutMs, timeOut);
     for (const lock of locks) lock.notifier.sendPosition(this);
@@ -157,6 +158,7 @@ export class Waiter {
 
   dequeue() {
     for (const lock of this.locks) lock.waiters = lock.waiters.filter((waiter) => waiter !== this);
+    this.session.user.waiters.delete(this);
     for (const timer of [this.timeout, this.expiry]) timer?.cancel();
     this.endTakeOver();
   }

@@ -140,7 +140,6 @@ export class ModelServer extends Service {
     return this.world.now;
   }
 
-  /** As in `Service`, without the copies: a run asks many thousand times. */
   get locks() {
     const all = [];
     for (const { locks } of this.channels.values()) for (const lock of locks.values()) all.push(lock);
