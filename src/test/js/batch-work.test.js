@@ -1,21 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Each call of a batch costs the same, however large the batch is. The work is counted without a clock, as the number of functions and
- * blocks of the client that the engine has run.
- * @format
- */
+/** Each call of a batch costs the same, however large the batch is. @format */
 import assert from "node:assert/strict";
-import { Session } from "node:inspector/promises";
 import { test } from "node:test";
-import { setFlagsFromString } from "node:v8";
+import { takeSteps } from "./support/step-counter.js";
 
-// Optimised code leaves calls uncounted, and the engine optimises at a different moment in each run.
-setFlagsFromString("--no-opt --no-maglev");
-const inspector = new Session();
-inspector.connect();
-await inspector.post("Profiler.enable");
-await inspector.post("Profiler.startPreciseCoverage", { callCount: true, detailed: true });
-// The engine counts only in modules that it loads from here on.
+// A static import would load the SDK before the counter is installed.
 const { DOC, inMemory } = await import("./support/in-memory.js");
 
 const [SMALL, LARGE] = [1200, 3600];
@@ -26,26 +15,19 @@ const row = (i) => ({ channel: `rows${i % 10}`, lockName: `${i}`, create: true }
 const transfer = (i) => ({ channel: "accounts", lockNames: [`${i % 5}`, `${5 + (i % 3)}`], create: true });
 const nothing = () => {};
 
-/** The client's work since the previous call. The counters are read at once, before any promise can settle. */
-async function takeWork() {
-  const { result } = await inspector.post("Profiler.takePreciseCoverage");
-  const scripts = result.filter(({ url }) => /main\/js\/(?!testing)/.test(url));
-  return scripts.flatMap(({ functions }) => functions.flatMap(({ ranges }) => ranges)).reduce((sum, { count }) => sum + count, 0);
-}
-
 async function workPerCall(context, count, call, prepare = nothing) {
   let work;
   await inMemory(async (world) => {
     await prepare(world);
     await world.advance(100);
-    takeWork();
+    takeSteps();
     const calls = Array.from({ length: count }, (_, i) => call(world.alice, i));
-    const inLoop = takeWork();
+    const inLoop = takeSteps();
     let isOver = false;
     const outcome = Promise.all(calls).finally(() => (isOver = true));
     while (!isOver) await world.advance(100);
     await outcome;
-    work = { inLoop: (await inLoop) / count, total: ((await inLoop) + (await takeWork())) / count };
+    work = { inLoop: inLoop / count, total: (inLoop + takeSteps()) / count };
     world.service.stop();
   })(context);
   return work;
@@ -108,9 +90,9 @@ test("queuingAListOfLocks_costsTheSameForEachCall", async (context) => {
   for (const count of [300, 900]) {
     await inMemory(async ({ service, alice }) => {
       await alice.lock.acquireLock(LIST);
-      takeWork();
+      takeSteps();
       for (let i = 0; i < count; i++) alice.lock.withLock(LIST, nothing).catch(nothing);
-      perCall.push((await takeWork()) / count);
+      perCall.push(takeSteps() / count);
       service.stop();
     })(context);
   }
