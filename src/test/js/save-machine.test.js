@@ -34,7 +34,7 @@ const explore = (loadModule, app, depth) => createExplorer(loadModule, app)(dept
 for (const [name, app] of Object.entries(APPS)) {
   test(`invariants_holdInEveryOrder: ${name}`, (context) => {
     const depth = app.cancels ? DEPTH_WITH_CANCEL : DEPTH;
-    context.diagnostic(`${explore(sdkModules()(), app, depth)} states within ${depth} events`);
+    context.diagnostic(`${explore(sdkModules()(), app, depth)} steps in orders of up to ${depth} events`);
   });
 }
 

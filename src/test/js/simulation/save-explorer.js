@@ -10,6 +10,13 @@ const OTHER_DOCUMENT = "the text of another document";
 const LATER = 1e9;
 const errorOf = (cause) => ({ cause });
 
+/** Each world has all of these fields from the start, because objects of one shape are copied much faster. */
+const UNSET_FIELDS = `trail typed undone accepted seen copy invalid asked running answer task backup leaving hasAccepted hasCompany
+  hasLoadFailed isAmbiguous isConfirmed isOnlyShown isReused`.split(/\s+/);
+
+const texts = new Map();
+const textOf = (json) => json && texts.getOrInsertComputed(json, () => JSON.parse(json).text);
+
 const NORMALIZERS = {
   exact: (record) => record,
   normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim() }),
@@ -39,6 +46,7 @@ export function createExplorer(loadModule, app) {
 
   /** The world that the current event changes. */
   let world = {
+    ...Object.fromEntries(UNSET_FIELDS.map((name) => [name, undefined])),
     state: INITIAL,
     lock: "loading",
     token: 1,
@@ -57,7 +65,6 @@ export function createExplorer(loadModule, app) {
   const ensure = (isTrue, rule) => {
     if (!isTrue) throw new Error(`${rule}, after: ${world.trail}`);
   };
-  const textOf = (json) => json && JSON.parse(json).text;
   const shownText = () => textOf(shownContent(world.state).json);
   const access = () => ({ token: world.token, previousToken: world.previousToken, otherPages: 0, stamp: world.stamp });
   const situation = (now = 0) => ({
@@ -394,9 +401,10 @@ export function createExplorer(loadModule, app) {
   };
 
   /** Leaves out counters that only affect how long something takes, or that matter only by changing. */
-  function keyOf({ state: { base, edit, unconfirmed, request, due, retry, recheck, callers, problem, settling }, ...rest }) {
-    const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = rest;
-    const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
+  function keyOf() {
+    const { base, edit, unconfirmed, request, due, retry, recheck, callers, problem, settling } = world.state;
+    const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = world;
+    const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = world;
     return JSON.stringify([
       [
         base.content.json,
@@ -413,7 +421,7 @@ export function createExplorer(loadModule, app) {
         settling,
       ],
       [base.unmerged?.sent.json, !base.isGlimpse, !autosave && [!base.isOwn, !base.isPassedBack], request?.isOvertaken],
-      [rest.task, rest.stamp, rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
+      [world.task, world.stamp, world.cancelled, !world.isOnlyShown, !autosave && [!world.hasAccepted, !world.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat],
       !edit && unconfirmed.length && !recheck.at,
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
@@ -421,7 +429,7 @@ export function createExplorer(loadModule, app) {
     ]);
   }
 
-  /** Explores all orders of up to `depth` events after the first load. Returns the number of states, or throws with the shortest trail. */
+  /** Explores all orders of up to `depth` events after the first load. Returns the number of steps, or throws with the shortest trail. */
   return function explore(depth) {
     world.trail = "open";
     if (isBare) dispatch({ type: "offered", content: contentOf(world.row.record) });
