@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setMaxListeners } from "node:events";
 import { TabStorage } from "../support/page.js";
-import { sdkModules } from "../support/sdk-modules.js";
+import { sdkModules, sourceOf } from "../support/sdk-modules.js";
 import { QUICK_TEXT, SimulatedProxy } from "./simulated-proxy.js";
 
 /**
@@ -11,14 +11,16 @@ import { QUICK_TEXT, SimulatedProxy } from "./simulated-proxy.js";
 const QUESTION_MS = 2600;
 const GLOBALS = [
   "globalThis", "setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date", "Math",
-  "sessionStorage", "localStorage", "console", "fetch", "WebSocket", "queueMicrotask", "crypto", ...Object.keys(QUICK_TEXT),
+  "sessionStorage", "localStorage", "console", "fetch", "WebSocket", "queueMicrotask", "crypto", "AbortSignal", ...Object.keys(QUICK_TEXT),
 ];
 /** The modules that an app imports. */
 const ENTRIES = ["rtm-locks.js", "handle.js", "using.js", "hooks/lock-stores.js", "http.js"];
 const MATH = Object.fromEntries(Object.getOwnPropertyNames(Math).map((name) => [name, Math[name]]));
 /** Quicker than Node's own, and an error in the task is an unhandled rejection, which fails the run. */
 const queueMicrotask = (task) => void Promise.resolve().then(task);
-const newModules = sdkModules(GLOBALS);
+/** These have no state and use no global. New classes for each page would make the engine discard its optimized code. */
+const SHARED_MODULES = ["base/errors.js", "base/queue.js"];
+const newModules = sdkModules(GLOBALS, sourceOf, SHARED_MODULES);
 
 /** The SDK as one function of an object with the `GLOBALS` of a browser; each call is a page with modules of its own. */
 export function sdkOfPage(globals) {
@@ -181,7 +183,7 @@ export class SimulatedPage {
   /** @param {{ loadMs?: number, document?: object }} [shown] how long the page took until its scripts run, and what they see of it */
   constructor(world, name, Sdk, storage = new TabStorage(), { loadMs = 0, document } = {}) {
     Object.assign(this, { world, name, storage, document });
-    // Each broken connection over HTTP adds a listener, which a real timer removes.
+    // Each broken connection over HTTP adds a listener.
     setMaxListeners(0, this.window);
     this.#bornAt = world.now - loadMs;
     this.clockRate = 1 + (world.random() - 0.5) * 0.016;
@@ -212,6 +214,8 @@ export class SimulatedPage {
       WebSocket: global.WebSocket,
       queueMicrotask,
       crypto: { getRandomValues: (array) => array.fill(++world.secrets) },
+      // Node's own timeout runs in real time, so a run would depend on the speed of the machine.
+      AbortSignal: { timeout: () => undefined },
       ...QUICK_TEXT,
     });
     // A subclass for each page would keep the compiler from optimizing whatever handles connections.

@@ -37,14 +37,17 @@ function compile(name, globalNames, read) {
 /**
  * @param {string[]} globalNames the globals that each page replaces with its own
  * @param {(name: string) => string} read gives the text of a module
+ * @param {string[]} sharedNames the modules of which all pages get the same instance
  * @returns {(globals?: object) => (name: string) => any} starts a page, and gives the exports of its modules by their paths in the SDK
  */
-export function sdkModules(globalNames = [], read = sourceOf) {
+export function sdkModules(globalNames = [], read = sourceOf, sharedNames = []) {
   const compiled = new Map();
+  const shared = new Map();
   return (globals) => {
     const values = globalNames.map((name) => globals[name]);
-    const instances = new Map();
+    const own = new Map();
     return function loadModule(name) {
+      const instances = sharedNames.includes(name) ? shared : own;
       if (!compiled.has(name)) compiled.set(name, compile(name, globalNames, read));
       if (!instances.has(name)) instances.set(name, compiled.get(name)(loadModule, ...values));
       return instances.get(name);
