@@ -42,8 +42,16 @@ class JavaScriptTest {
             }
             """;
 
+    /** Those without seeds that compute for many seconds, in virtual time. */
+    static List<Path> longSdkTests() {
+        return Stream.of("backlog", "batch-work", "save-machine", "traces")
+                .map(name -> SDK_TESTS.resolve(name + ".test.js"))
+                .toList();
+    }
+
     static List<Path> sdkTests() throws IOException {
         List<Path> files = new ArrayList<>(filesUnder(SDK_TESTS, ".test.js"));
+        files.removeAll(longSdkTests());
         files.removeAll(randomizedSdkTests());
         return files;
     }
@@ -63,7 +71,16 @@ class JavaScriptTest {
     @MethodSource("randomizedSdkTests")
     @Timeout(value = 65, unit = TimeUnit.MINUTES)
     @Tag(Tags.SLOW)
+    @Tag(Tags.SIMULATION)
     void randomizedSdkTest_passes(Path file) throws Exception {
+        sdkTest_passes(file);
+    }
+
+    @ParameterizedTest
+    @MethodSource("longSdkTests")
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Tag(Tags.SIMULATION)
+    void longSdkTest_passes(Path file) throws Exception {
         sdkTest_passes(file);
     }
 

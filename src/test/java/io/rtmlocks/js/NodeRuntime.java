@@ -8,10 +8,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** The Node.js on the path, and the packages of {@code src/package.json}, which the build has installed. */
 public final class NodeRuntime {
@@ -19,7 +17,6 @@ public final class NodeRuntime {
     public static final String ESBUILD = PACKAGES.resolve(".bin/esbuild").toString();
 
     private static final Path EXECUTABLE = findExecutable();
-    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(TestSize.of(15, 15, 60));
 
     private NodeRuntime() {}
 
@@ -57,7 +54,7 @@ public final class NodeRuntime {
         Programs.run(new ProcessBuilder(command).directory(app.toFile()));
     }
 
-    /** Runs Node in the project's directory. Throws if it takes longer than {@link #RUN_TIMEOUT}. */
+    /** Runs Node in the project's directory. If the test's time limit interrupts it, the exception has the output so far. */
     public static Outcome run(List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(executable().toString()));
         command.addAll(arguments);
@@ -68,14 +65,14 @@ public final class NodeRuntime {
             Process node = builder.redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
-            boolean hasExited = node.waitFor(RUN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            node.descendants().forEach(ProcessHandle::destroyForcibly); // one for each test file
-            node.destroyForcibly();
-            String text = Files.readString(output, StandardCharsets.UTF_8);
-            if (!hasExited) {
-                throw new IllegalStateException("still running after " + RUN_TIMEOUT + ": " + command + "\n" + text);
+            try {
+                return new Outcome(node.waitFor(), Files.readString(output, StandardCharsets.UTF_8));
+            } catch (InterruptedException _) {
+                throw new InterruptedException(command + "\n" + Files.readString(output, StandardCharsets.UTF_8));
+            } finally {
+                node.descendants().forEach(ProcessHandle::destroyForcibly);
+                node.destroyForcibly();
             }
-            return new Outcome(node.exitValue(), text);
         } finally {
             Files.delete(output);
         }
