@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,16 @@ final class Grants {
         return first == null
                 || staying == 0
                 || (isShared && first.terms.isShared() && (limits.seats() == 0 || staying < limits.seats()));
+    }
+
+    /** @return the user's oldest grant that meets the condition, null for none */
+    @Nullable
+    Grant firstOfUser(String userId, Predicate<Grant> condition) {
+        if (first != null && first.session.userId.equals(userId) && condition.test(first)) {
+            return first;
+        }
+        List<Grant> own = othersByUser.get(userId);
+        return own == null ? null : own.stream().filter(condition).findFirst().orElse(null);
     }
 
     /** @return the grants of this user, the oldest first */

@@ -6,10 +6,10 @@ import io.rtmlocks.lock.model.Rejection.Cause;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,7 +109,7 @@ final class Moderation {
     }
 
     private static @Nullable Grant seatOf(String userId, Lock lock) {
-        return lock.grants.ofUser(userId).filter(Moderation::isSeat).findFirst().orElse(null);
+        return lock.grants.firstOfUser(userId, Moderation::isSeat);
     }
 
     /** A lock that is only waiting for its minimum hold time to pass is nobody's seat. */
@@ -120,42 +120,72 @@ final class Moderation {
     /** Moves all waits of the user, except those that a take-over has put ahead. No wait is moved in front of such a wait. */
     static void move(Lock lock, Request.MoveWaiter request, Session host, ApplyContext context) {
         String userId = request.userId();
-        List<String> users = waitingUsers(lock);
+        List<Waiter> waits = lock.queue.stream()
+                .filter(waiter -> waiter.session.userId.equals(userId))
+                .toList();
         if (!lock.limits.isModerated()) {
             context.reject(host, notModerated(lock));
-        } else if (!users.contains(userId)) {
+        } else if (waits.isEmpty() || seatOf(userId, lock) != null) {
             context.reject(
                     host,
                     Rejections.notAcquired(
                             lock, Cause.NOT_WAITING, "'" + userId + "' owns this lock or is not waiting for it"));
         } else {
-            Set<String> behind = users.stream()
-                    .filter(user -> !user.equals(userId))
-                    .skip(request.position() - 1)
-                    .collect(Collectors.toSet());
-            List<Waiter> moved = lock.queue.stream()
-                    .filter(waiter -> waiter.session.userId.equals(userId) && !waiter.isAhead())
-                    .toList();
-            lock.queue.move(moved, waiter -> behind.contains(waiter.session.userId));
-            context.reply(
-                    host,
-                    new Reply.Moved(
-                            lock.channelKey(), lock.name(), waitingUsers(lock).indexOf(userId) + 1));
+            List<Waiter> moved =
+                    waits.stream().filter(waiter -> !waiter.isAhead()).toList();
+            lock.queue.move(moved, firstBehind(request, lock));
+            context.reply(host, new Reply.Moved(lock.channelKey(), lock.name(), positionOf(userId, lock)));
             lock.queueChanged(context);
         }
     }
 
-    /** @return the users who wait and have no seat, in the order of their first places */
-    private static List<String> waitingUsers(Lock lock) {
-        Set<String> seated = lock.grants.toList().stream()
-                .filter(Moderation::isSeat)
-                .map(grant -> grant.session.userId)
-                .collect(Collectors.toSet());
-        return lock.queue.stream()
-                .map(waiter -> waiter.session.userId)
-                .filter(user -> !seated.contains(user))
-                .distinct()
-                .toList();
+    /** @return the earliest wait of the users who will be behind the moved one, null for none */
+    private static @Nullable Waiter firstBehind(Request.MoveWaiter request, Lock lock) {
+        Positions ofOthers = new Positions(lock);
+        Waiter earliest = null;
+        for (Waiter waiter : lock.queue) {
+            boolean isBehind =
+                    !waiter.session.userId.equals(request.userId()) && ofOthers.next(waiter) >= request.position();
+            if (isBehind && (earliest == null || waiter.arrival < earliest.arrival)) {
+                earliest = waiter;
+            }
+        }
+        return earliest;
+    }
+
+    private static int positionOf(String userId, Lock lock) {
+        Positions positions = new Positions(lock);
+        for (Waiter waiter : lock.queue) {
+            int position = positions.next(waiter);
+            if (waiter.session.userId.equals(userId)) {
+                return position;
+            }
+        }
+        throw new IllegalArgumentException("not in this queue");
+    }
+
+    /** Numbers the users who wait and have no seat, as their waiters are passed to it in the order of the queue. */
+    private static final class Positions {
+        private final Lock lock;
+
+        /** Only a user with several sessions can occur again. Remembering all users would be most of the cost of a move. */
+        private final Map<String, Integer> byUser = new HashMap<>();
+
+        private int count;
+
+        Positions(Lock lock) {
+            this.lock = lock;
+        }
+
+        /** @return the position of the waiter's user, counting from 1; 0 if the user has a seat */
+        int next(Waiter waiter) {
+            Session session = waiter.session;
+            if (seatOf(session.userId, lock) != null) {
+                return 0;
+            }
+            boolean mayOccurAgain = session.usage.sessions.size() > 1;
+            return mayOccurAgain ? byUser.computeIfAbsent(session.userId, _ -> ++count) : ++count;
+        }
     }
 
     static void drop(Lock lock, Request.DropWaiter request, Session host, ApplyContext context) {

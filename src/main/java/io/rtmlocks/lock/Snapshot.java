@@ -341,7 +341,7 @@ public record Snapshot(
                 waiter.message,
                 waiter.isToldOfDeadlock,
                 stateOf(waiter.takeOver()),
-                waiter.origin,
+                waiter.origin(),
                 waiter.isPromoted);
     }
 

@@ -120,7 +120,7 @@ final class SnapshotRestorer {
                 session, hasList ? listed : List.of(lock), hasList, state.requestId(), state.since(), state.terms());
         waiter.withPosition = state.withPosition();
         waiter.message = state.message();
-        waiter.origin = state.origin();
+        waiter.setOrigin(state.origin());
         waiter.isPromoted = state.isPromoted();
         waiter.isToldOfDeadlock = state.isToldOfDeadlock();
         session.addWaiter(waiter);

@@ -10,9 +10,11 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +36,14 @@ final class StoredItems {
     private static final int OUTPUT_COPIES = 16;
 
     private long majorRevision;
-    private Map<String, Item> items;
+    private ItemMap items;
 
     /** The size of the items, as {@code limits.metadataBytes} counts it. */
     private long bytes;
 
     StoredItems(long majorRevision, Map<String, Item> items) {
         this.majorRevision = majorRevision;
-        this.items = items;
+        this.items = ItemMap.EMPTY.with(items);
         items.forEach((key, item) -> bytes += bytesOf(key, item));
     }
 
@@ -56,19 +58,24 @@ final class StoredItems {
 
     /** Writes or removes items. The caller has checked the rights, the keys and the lock guard. */
     Reply write(Request.WriteMetadata request, String author, long utcMillis, int bytesMax) {
-        Map<String, Item> newItems = request.items() == null ? Map.of() : new LinkedHashMap<>(items);
-        Map<String, Revision> newRevisions = new LinkedHashMap<>();
         List<Change> changes = Metadata.changesOf(request);
         Revision revision = new Revision(majorRevision + 1, utcMillis, author);
-        long newBytes = request.items() == null ? 0 : bytes;
+        boolean isRemoval = request.operation() == Operation.REMOVE_METADATA;
+        Set<String> keys = new HashSet<>();
+        Map<String, Item> written = new LinkedHashMap<>();
+        Map<String, Revision> newRevisions = new LinkedHashMap<>();
         for (Change change : changes) {
-            if (request.operation() == Operation.REMOVE_METADATA) {
-                newBytes -= bytesOf(change.key(), newItems.remove(change.key()));
-            } else {
-                Item item = new Item(change.value(), revision);
-                newBytes += bytesOf(change.key(), item) - bytesOf(change.key(), newItems.put(change.key(), item));
+            keys.add(change.key());
+            if (!isRemoval) {
+                written.put(change.key(), new Item(change.value(), revision));
                 newRevisions.put(change.key(), revision);
             }
+        }
+        ItemMap newItems = ItemMap.EMPTY;
+        long newBytes = 0;
+        if (request.items() != null) {
+            newItems = isRemoval ? items.without(keys) : items.with(written);
+            newBytes = bytes + bytesOf(keys, newItems) - bytesOf(keys, items);
         }
         Rejection outdated = checkRevisions(request, changes);
         Rejection rejection = outdated == null ? checkSize(newItems.size(), newBytes, bytesMax) : outdated;
@@ -77,7 +84,7 @@ final class StoredItems {
         }
         if (!newRevisions.isEmpty() || newItems.size() < items.size()) {
             majorRevision++;
-            items = Collections.unmodifiableMap(newItems);
+            items = newItems;
             bytes = newBytes;
         }
         return new Reply.MetadataWritten(
@@ -87,7 +94,7 @@ final class StoredItems {
     void clear() {
         if (!items.isEmpty()) {
             majorRevision++;
-            items = Map.of();
+            items = ItemMap.EMPTY;
             bytes = 0;
         }
     }
@@ -132,6 +139,10 @@ final class StoredItems {
                 .mapToLong(item ->
                         ITEM_OUTPUT_BYTES + (long) OUTPUT_COPIES * item.value().length())
                 .sum();
+    }
+
+    private static long bytesOf(Set<String> keys, ItemMap among) {
+        return keys.stream().mapToLong(key -> bytesOf(key, among.get(key))).sum();
     }
 
     private static long bytesOf(String key, @Nullable Item item) {

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -38,20 +39,27 @@ final class WaitQueue implements Iterable<Waiter> {
     }
 
     /**
-     * Moves these waiters in front of the first other waiter that meets the condition, or to the end if none does. A waiter that a
-     * take-over has put ahead stays there, but counts at the place to which it would return. That place is given by its arrival number, so
-     * the waiters swap their numbers to match the new order. This is safe only if they are in no other queue.
+     * Moves these waiters in front of another one. A waiter that a take-over has put ahead stays there, but counts at the place to which
+     * it would return. That place is given by its arrival number, so the waiters swap their numbers to match the new order. This is safe
+     * only if they are in no other queue.
+     *
+     * @param next null to move them to the end
      */
-    void move(List<Waiter> moved, Predicate<Waiter> isLater) {
+    void move(List<Waiter> moved, @Nullable Waiter next) {
         List<Waiter> order = toList();
-        order.sort(Comparator.comparingLong(Waiter::arrival));
-        Iterator<Long> arrivals = order.stream().map(Waiter::arrival).toList().iterator();
+        order.sort(Comparator.comparingLong(waiter -> waiter.arrival));
+        long[] arrivals = order.stream().mapToLong(waiter -> waiter.arrival).toArray();
         order.removeAll(Set.copyOf(moved));
-        order.addAll((int) order.stream().takeWhile(isLater.negate()).count(), moved);
-        order.forEach(waiter -> waiter.setArrival(arrivals.next()));
+        order.addAll(next == null ? order.size() : order.indexOf(next), moved);
 
-        waiters.removeIf(waiter -> !waiter.isAhead());
-        waiters.addAll(order);
+        SequencedSet<Waiter> queue = (SequencedSet<Waiter>) waiters;
+        for (int place = 0; place < arrivals.length; place++) {
+            Waiter waiter = order.get(place);
+            waiter.arrival = arrivals[place];
+            if (!waiter.isAhead()) {
+                queue.addLast(waiter);
+            }
+        }
     }
 
     void remove(Waiter waiter) {

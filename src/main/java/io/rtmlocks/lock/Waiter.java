@@ -12,7 +12,6 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A request that is waiting for its lock. A request for a list of locks waits in all their queues at once, and gets them in one step. */
@@ -40,8 +39,12 @@ final class Waiter {
 
     boolean withPosition;
 
-    /** How the wait began; null if an earlier release of the service queued it. */
-    Snapshot.@Nullable WaitOrigin origin;
+    /** A number that orders the waits of a table by arrival; 0 if an earlier release of the service queued it. */
+    long arrival;
+
+    // Whether the request that began the wait asked to create the lock, and to take it over.
+    private boolean creates;
+    private boolean takesOver;
 
     /**
      * Whether a take-over has put this waiter ahead of earlier ones. The waiter stays ahead of them even if another session's take-over
@@ -77,8 +80,8 @@ final class Waiter {
         waiter.withPosition = request.waiting().withPosition();
         session.addWaiter(waiter);
         if (!context.replay.hasImplicitGrants()) {
-            waiter.origin =
-                    new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.revokes());
+            waiter.setOrigin(
+                    new Snapshot.WaitOrigin(context.index, request.newLock().create(), request.revokes()));
         }
         context.settlement().scheduleCycleCheck(session);
         if (request.waiting().timeoutMillis() > 0) {
@@ -106,21 +109,24 @@ final class Waiter {
         session.charge(StateBytes.of(this) - bytesBefore);
     }
 
-    /** A number that orders the waits of a table by arrival. Waits that began under an earlier release come first. */
-    long arrival() {
-        return origin == null ? 0 : origin.arrival();
+    /** @return how the wait began; null if an earlier release of the service queued it */
+    Snapshot.@Nullable WaitOrigin origin() {
+        return arrival == 0 ? null : new Snapshot.WaitOrigin(arrival, creates, takesOver);
     }
 
-    void setArrival(long arrival) {
-        Snapshot.WaitOrigin former = Objects.requireNonNull(origin);
-        origin = new Snapshot.WaitOrigin(arrival, former.creates(), former.takesOver());
+    void setOrigin(Snapshot.@Nullable WaitOrigin origin) {
+        if (origin != null) {
+            arrival = origin.arrival();
+            creates = origin.creates();
+            takesOver = origin.takesOver();
+        }
     }
 
     /** Waits that began under an earlier release have no arrival number, so two of them are compared by their start times. */
     private boolean arrivedAfter(Waiter other) {
-        return (origin == null && other.origin == null)
+        return (arrival == 0 && other.arrival == 0)
                 ? since.monotonicMillis() > other.since.monotonicMillis()
-                : arrival() > other.arrival();
+                : arrival > other.arrival;
     }
 
     /** Puts the wait at the head of its queue, and begins to take the lock over. */
@@ -370,8 +376,8 @@ final class Waiter {
                 listedNames(),
                 terms,
                 new Request.WaitTerms(true, 0, withPosition),
-                new Request.NewLock(origin != null && origin.creates(), 0, 0),
-                origin != null && origin.takesOver() ? new Request.TakeOverTerms(0, "") : null);
+                new Request.NewLock(creates, 0, 0),
+                takesOver ? new Request.TakeOverTerms(0, "") : null);
         TakeOver takeOver = takeOver();
         return new LockTable.Wait(requestId, request, isAhead() && (takeOver == null || !takeOver.isOwn));
     }
