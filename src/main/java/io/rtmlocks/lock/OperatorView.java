@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Search;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,13 @@ public final class OperatorView {
             boolean heldOnly,
             Selection selection,
             @Nullable LockRef after,
-            int entriesMax) {}
+            int entriesMax) {
+
+        /** The same filter for another part of the list. */
+        public ListQuery forPart(@Nullable LockRef newAfter, int newEntriesMax) {
+            return new ListQuery(channel, text, isLoose, heldOnly, selection, newAfter, newEntriesMax);
+        }
+    }
 
     /** An entry of a sorted list. */
     public interface Listed extends Described {
@@ -347,7 +354,11 @@ public final class OperatorView {
         private final ListQuery query;
         private final TextFilter text;
         private final BiConsumer<Channel, Listing> visitor;
-        private final TreeMap<LockRef, Described> first = new TreeMap<>();
+        private final List<Described> found = new ArrayList<>();
+
+        /** The first entries of the channel that is being visited. Its locks come in no order, so a later one can displace them. */
+        private final TreeMap<LockRef, Supplier<Described>> candidates = new TreeMap<>();
+
         private @Nullable ChannelKey lastVisited;
 
         private Listing(ListQuery query, BiConsumer<Channel, Listing> visitor) {
@@ -359,12 +370,14 @@ public final class OperatorView {
         @Override
         public boolean searchSlice() {
             for (int visited = 0; visited < ENTRIES_PER_SLICE; ) {
-                Channel channel = first.size() < query.entriesMax ? nextChannel() : null;
+                Channel channel = found.size() < query.entriesMax ? nextChannel() : null;
                 if (channel == null) {
                     return true;
                 }
                 lastVisited = channel.key;
                 visitor.accept(channel, this);
+                candidates.values().forEach(entry -> found.add(entry.get()));
+                candidates.clear();
                 visited += 1 + channel.locks.size() + channel.metadata.items().size() + text.waitersToVisit(channel);
             }
             return false;
@@ -380,19 +393,20 @@ public final class OperatorView {
         }
 
         private void offer(LockRef cursor, Supplier<Described> entry) {
-            boolean hasRoom = first.size() < query.entriesMax || first.higherKey(cursor) != null;
+            int room = query.entriesMax - found.size();
+            boolean hasRoom = candidates.size() < room || candidates.higherKey(cursor) != null;
             if (hasRoom && (query.after == null || cursor.compareTo(query.after) > 0)) {
-                first.put(cursor, entry.get());
+                candidates.put(cursor, entry);
             }
-            if (first.size() > query.entriesMax) {
-                first.pollLastEntry();
+            if (candidates.size() > room) {
+                candidates.pollLastEntry();
             }
         }
 
         /** The entries that have been found, in order. */
         @Override
         public List<Described> entries() {
-            return List.copyOf(first.values());
+            return List.copyOf(found);
         }
     }
 

@@ -80,6 +80,11 @@ public final class HostedShards implements LocalReplicas {
         return callAll(each -> call.apply(each.shard(), each.log()));
     }
 
+    /** The shards that have a replica here. */
+    public Set<Integer> numbers() {
+        return Set.copyOf(verticles.keySet());
+    }
+
     /** The shards whose replica on this node has stopped. */
     public Set<Integer> stopped() {
         return verticles.values().stream()

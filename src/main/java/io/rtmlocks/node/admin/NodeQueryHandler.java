@@ -3,11 +3,11 @@ package io.rtmlocks.node.admin;
 
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.lock.OperatorView;
+import io.rtmlocks.lock.OperatorView.ListQuery;
 import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Hold;
-import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
@@ -15,6 +15,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Search;
+import io.rtmlocks.node.admin.PageSearch.Found;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.LeaderWebhooks;
 import io.rtmlocks.shard.LockHistory;
@@ -29,9 +30,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +66,8 @@ final class NodeQueryHandler {
     Future<JsonObject> reply(NodeQuery query) {
         return switch (query.kind()) {
             case NODE -> nodeStatus();
-            case CHANNELS, CHANNELS_OF_AUTHOR, SELECTED_CHANNELS -> listPage(query, view -> channels(view, query));
+            case CHANNELS, CHANNELS_OF_AUTHOR, SELECTED_CHANNELS ->
+                listPage(query, (view, part) -> channels(view, query, part));
             case FIND_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).find());
             case REMOVE_UNUSED -> queryShard(query, shard -> new PruningStep(shard, query).remove());
             case REMOVE_CHANNEL -> execute(query, channelRemoval(query));
@@ -81,7 +84,8 @@ final class NodeQueryHandler {
                                 null,
                                 Metadata.ANY_REVISION,
                                 new Request.LockGuard("", 0, false, "")));
-            case LOCKS, LOCKS_OF_OWNER, LOCKS_OF_WAITER, SELECTED_LOCKS -> listPage(query, view -> locks(view, query));
+            case LOCKS, LOCKS_OF_OWNER, LOCKS_OF_WAITER, SELECTED_LOCKS ->
+                listPage(query, (view, part) -> locks(view, query, part));
             case LOCK -> queryShard(query, shard -> Future.succeededFuture(lockDetails(shard, query)));
             case ACTIONS -> Future.succeededFuture(auditLog.toJson());
             case REVOKE ->
@@ -122,19 +126,17 @@ final class NodeQueryHandler {
         return new Request.RemoveChannel(query.channel(), unusedSince, query.optionalText("etag"));
     }
 
-    private static Search channels(OperatorView view, NodeQuery query) {
+    private static Search channels(OperatorView view, NodeQuery query, ListQuery part) {
         String author = query.optionalText("writtenBy");
-        return author.isEmpty()
-                ? view.channels(query.listFilter())
-                : view.channelsWrittenBy(author, query.listFilter());
+        return author.isEmpty() ? view.channels(part) : view.channelsWrittenBy(author, part);
     }
 
-    private static Search locks(OperatorView view, NodeQuery query) {
+    private static Search locks(OperatorView view, NodeQuery query, ListQuery part) {
         if (query.kind() == NodeQuery.Kind.LOCKS_OF_OWNER) {
-            return view.locksHeldBy(query.optionalText("heldBy"), query.listFilter());
+            return view.locksHeldBy(query.optionalText("heldBy"), part);
         }
         String waiter = query.optionalText("awaitedBy");
-        return waiter.isEmpty() ? view.locks(query.listFilter()) : view.locksAwaitedBy(waiter, query.listFilter());
+        return waiter.isEmpty() ? view.locks(part) : view.locksAwaitedBy(waiter, part);
     }
 
     private Future<JsonObject> nodeStatus() {
@@ -196,57 +198,39 @@ final class NodeQueryHandler {
                 });
     }
 
-    /** What a search has found in one replica. */
-    private record Found(JsonObject replica, List<Described> entries) {}
-
     private Future<JsonObject> listEntries(Function<OperatorView, Search> listingOf) {
-        return searchAll(listingOf).map(all -> replyWith(all, _ -> true));
+        return Future.all(search(_ -> true, listingOf)).map(all -> replyWith(all.list()));
     }
 
-    /**
-     * Each shard finds a whole page. If the query has a {@code nodeLimit}, the reply has only that many entries of all shards together,
-     * because writing the others as JSON would take most of the time.
-     */
-    private Future<JsonObject> listPage(NodeQuery query, Function<OperatorView, Search> listingOf) {
-        int entriesMax = query.parameters().getInteger("nodeLimit", Integer.MAX_VALUE);
-        return searchAll(listingOf).map(all -> {
-            LockRef firstOmitted = all.stream()
-                    .flatMap(found -> found.entries.stream())
-                    .map(NodeQueryHandler::positionOf)
-                    .sorted()
-                    .skip(entriesMax)
-                    .findFirst()
-                    .orElse(null);
-            return replyWith(
-                    all, entry -> firstOmitted == null || positionOf(entry).compareTo(firstOmitted) < 0);
-        });
+    /** If the query has a {@code nodeLimit}, the reply has only that many entries of all shards together. */
+    private Future<JsonObject> listPage(NodeQuery query, BiFunction<OperatorView, ListQuery, Search> listingOf) {
+        int pageSize = query.parameters().getInteger("nodeLimit", Integer.MAX_VALUE);
+        PageSearch page = new PageSearch(
+                query.listFilter(),
+                pageSize,
+                (number, part) -> search(shard -> shard == number, view -> listingOf.apply(view, part)).stream()
+                        .findFirst()
+                        .orElseGet(() -> Future.succeededFuture(new Found(number, 0, List.of()))));
+        return page.run(shards.numbers()).map(NodeQueryHandler::replyWith);
     }
 
-    private static LockRef positionOf(Described entry) {
-        return ((OperatorView.Listed) entry).position();
-    }
-
-    private Future<List<Found>> searchAll(Function<OperatorView, Search> listingOf) {
-        List<Future<Found>> searches = shards.callEach(_ -> true, shard -> search(shard, listingOf)).stream()
+    private List<Future<Found>> search(IntPredicate isIncluded, Function<OperatorView, Search> listingOf) {
+        return shards.callEach(isIncluded, shard -> search(shard, listingOf)).stream()
                 .map(search -> search.compose(Function.identity()))
                 .toList();
-        return Future.all(searches).map(all -> all.<Found>list());
     }
 
     private static Future<Found> search(ShardVerticle shard, Function<OperatorView, Search> listingOf) {
-        JsonObject replica = replicaOf(shard);
-        Future<List<Described>> entries = shard.leadingTerm() == 0
-                ? Future.succeededFuture(List.of())
-                : shard.search(listingOf.apply(shard.view()));
-        return entries.map(found -> new Found(replica, found));
+        int term = shard.leadingTerm();
+        Future<List<Described>> entries =
+                term == 0 ? Future.succeededFuture(List.of()) : shard.search(listingOf.apply(shard.view()));
+        return entries.map(found -> new Found(shard.shard(), term, found));
     }
 
-    private static JsonObject replyWith(List<Found> all, Predicate<Described> isIncluded) {
+    private static JsonObject replyWith(List<Found> all) {
         List<JsonObject> replicas = all.stream()
-                .map(found -> found.replica
-                        .put(
-                                "entries",
-                                json(found.entries.stream().filter(isIncluded).toList()))
+                .map(found -> JsonObject.of("shard", found.shard(), "term", found.term())
+                        .put("entries", json(found.entries()))
                         // Without this, a node of 2.0.0 would report a loose search as incomplete.
                         .put("matchesLoosely", true))
                 .toList();
