@@ -91,6 +91,7 @@ final class CallEnds {
     }
 
     void finish() {
+        context.callRecords.tableBytesAtLastFinish = context.ledger.bytes();
         endedGrants.forEach((session, grant) -> {
             if (session.presentGrants().isEmpty()) {
                 String senderId = grant.lease.takenBy();

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +72,12 @@ public final class CallRecords {
     private final StateLedger ledger;
     private long bytes;
 
+    /**
+     * The size of the table when {@link CallEnds#finish} last began. It decides how long the end of a lease is remembered, and the tests'
+     * model of the table cannot see it between two commands.
+     */
+    long tableBytesAtLastFinish;
+
     /** One user's records of calls that had an idempotency key. */
     private static final class Account {
         private final String userId;
@@ -96,10 +101,6 @@ public final class CallRecords {
     /** An estimate of the heap that the records take. It is the same on all replicas. */
     public long bytes() {
         return bytes;
-    }
-
-    Map<String, Long> bytesByUser() {
-        return accounts.values().stream().collect(Collectors.toMap(each -> each.userId, each -> each.bytes));
     }
 
     private long bytesOf(String userId) {

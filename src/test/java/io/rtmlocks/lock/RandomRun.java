@@ -4,6 +4,7 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.invariant.AppliedCommand;
 import io.rtmlocks.lock.invariant.Invariant;
 import io.rtmlocks.lock.invariant.ObservedState;
+import io.rtmlocks.lock.model.CallRecord;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -15,7 +16,9 @@ import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.lock.oracle.Oracle;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -52,7 +55,7 @@ final class RandomRun {
     private static final int LAST_TICKS_MAX = 1_000;
     private static final long LAST_EPOCH = 1_000_000;
 
-    private static final Oracle.Sizes SIZES = new Oracle.Sizes() {
+    private final class Sizes implements Oracle.Sizes {
         @Override
         public long channel(ChannelKey channel) {
             return StateBytes.channel(channel);
@@ -72,7 +75,23 @@ final class RandomRun {
         public long item(String key, String value, String author) {
             return StateBytes.item(key, value, author);
         }
-    };
+
+        @Override
+        public long callRecord(String id) {
+            CallRecord record = table.callRecords().get(id, table.lastMonotonicMillis);
+            return record == null ? 0 : StateBytes.of(record);
+        }
+
+        @Override
+        public long callAccount(String userId) {
+            return StateBytes.callAccount(userId);
+        }
+
+        @Override
+        public long tableWhenCallsEnd() {
+            return table.callRecords().tableBytesAtLastFinish;
+        }
+    }
 
     private final RunConfig config;
     private final TestSubject subject;
@@ -93,7 +112,7 @@ final class RandomRun {
         table.raiseVersion(FormatVersion.CURRENT);
         this.restored = table;
         this.effectFilter = subject.effectFilter.get();
-        this.oracle = new Oracle(table.limits(), SIZES);
+        this.oracle = new Oracle(table.limits(), new Sizes());
         this.invariants = Invariant.all(config.limits().sessionRetentionMillis());
     }
 
@@ -141,10 +160,6 @@ final class RandomRun {
                 table.ledger.bytes(),
                 config.sessions().stream().map(config::userOf).distinct(),
                 table.ledger::bytesOf);
-        oracle.measureCalls(table.callRecords().bytes(), table.callRecords().bytesByUser());
-        if (checks.contains(Check.ORACLE) && step.command() instanceof Command.ClientRequest) {
-            forgetCalls(step.moment().monotonicMillis());
-        }
         long forgottenBefore = table.sessions.replies.forgottenReplies();
         List<Effect> effects = apply(table, step);
         List<Effect> filteredEffects = effectFilter.apply(effects);
@@ -165,7 +180,8 @@ final class RandomRun {
             if (table.sessions.replies.forgottenReplies() > forgottenBefore) {
                 table.sessions.all().forEach(session -> oracle.keepOnly(session.id, session.replyCache.entries()));
             }
-            forgetCalls(table.lastMonotonicMillis);
+            expectSame("Oracle", oracle.callEndsMillis(), callEndsMillis());
+            expectSame("Oracle", oracle.callBytes(), table.callRecords().bytes());
         }
         if (checks.contains(Check.RESTORED_TABLE)) {
             expectSame("a table from a snapshot", apply(restored, step), effects);
@@ -173,9 +189,13 @@ final class RandomRun {
         return filteredEffects;
     }
 
-    /** A record that is kept only briefly can also expire between two commands. */
-    private void forgetCalls(long nowMillis) {
-        oracle.keepOnlyCalls(nowMillis, id -> table.callRecords().get(id, nowMillis) != null);
+    private Map<String, Long> callEndsMillis() {
+        Map<String, Long> ends = new HashMap<>();
+        for (var records : table.callRecords().copies()) {
+            records.forEachRemaining(record -> ends.put(record.id(), record.endMillis()));
+            records.close();
+        }
+        return ends;
     }
 
     /** A restored table has counted everything from the beginning. */

@@ -10,11 +10,10 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of the HTTP API: their attempts, and the records that make a repeated call take effect once. */
+/** Calls of the HTTP API: their attempts, and the answer to a repeated call, which takes effect once. */
 final class CallRules {
 
     private final Oracle oracle;
@@ -58,29 +57,17 @@ final class CallRules {
             oracle.replies.reject(here, request, Rejection.Kind.FORBIDDEN, null, null);
         } else if (noRoom != null) {
             oracle.replies.reject(here, request, Rejection.Kind.FAILED, noRoom, null);
-        } else if (call.retentionMillis() > 10_000 && !hasRoomForKey(request, call)) {
+        } else if (!oracle.records.admits(call, request)) {
             oracle.replies.reject(here, request, Rejection.Kind.FAILED, Rejection.Cause.KEYS_FULL, null);
         } else {
             here.epoch = model.caller().epoch();
             here.callRequestId = id;
             here.callRetentionMillis = call.retentionMillis();
+            here.senderId = CallRecordRules.senderOf(call, request);
             model.sessions.add(here);
             action.run(here);
         }
         model.cachedReplies.removeIf(each -> each.session() == here);
-    }
-
-    private boolean hasRoomForKey(Request request, Call call) {
-        if (request instanceof Request.OfLease) {
-            return true;
-        }
-        String sender = request instanceof Request.AcquireLock acquire
-                ? acquire.terms().lease().takenBy()
-                : call.userId();
-        boolean frees = request instanceof Request.RevokeLock
-                || request instanceof Request.RemoveLock
-                || request instanceof Request.RemoveChannel;
-        return model.budget.hasRoomForKey(sender, frees, oracle.room.isFull());
     }
 
     private boolean isCallBlocked(Call call) {
@@ -140,75 +127,26 @@ final class CallRules {
         if (reply instanceof Lease.View view && !model.holdersOf(session).isEmpty()) {
             session.lease = new ModelLease(view.channel(), view.lease().id());
         } else {
-            remember(session, id, session.callRetentionMillis, reply);
+            oracle.records.rememberReply(session, id, reply);
         }
     }
 
     void endCalls() {
+        oracle.records.rememberEndedLeases();
         for (ModelSession session : List.copyOf(model.sessions)) {
-            if (session.lease != null && model.holdersOf(session).isEmpty()) {
-                remember(session, session.callRequestId, 300_000, null);
-                session.lease = null;
-            }
             if (session.callRetentionMillis > 0
                     && model.waitersOf(session).isEmpty()
                     && model.holders.stream().noneMatch(holder -> holder.session == session)) {
                 oracle.sessions.removeSession(session);
             }
         }
-        model.committed = null;
-        model.committedLeftMillis = 0;
-        model.finishedCalls.removeIf(this::isOver);
-    }
-
-    private void remember(ModelSession session, long requestId, long millis, @Nullable Reply reply) {
-        model.finishedCalls.removeIf(call -> call.id().equals(session.id));
-        boolean isOfCommit = session == model.committed || (reply instanceof Reply.MetadataWritten && millis > 10_000);
-        model.finishedCalls.add(new ModelCall(
-                session.id,
-                requestId,
-                model.moment.monotonicMillis(),
-                isOfCommit ? Math.max(millis, model.committedLeftMillis) : millis,
-                isOfCommit && !model.budget.limitsCalls()
-                        ? Math.max(millis, model.committedLeftMillis)
-                        : promisedMillis(session, millis, reply),
-                reply,
-                session.lease,
-                session == model.committed));
-    }
-
-    /** A gateway may repeat a call for ten seconds, which harms unless it was refused. */
-    private long promisedMillis(ModelSession session, long millis, @Nullable Reply reply) {
-        if (!model.budget.limitsCalls()) {
-            return millis;
-        }
-        if (reply != null && reply.rejection() != null) {
-            return 0;
-        }
-        boolean isExtensionInFlood =
-                reply instanceof Lease.View && !model.budget.hasRoomForKey(session.userId, true, oracle.room.isFull());
-        boolean hasKey = session.callRetentionMillis > 10_000;
-        return hasKey && !isExtensionInFlood ? millis : 10_000;
     }
 
     private @Nullable ModelCall findCall(String id) {
-        return model.finishedCalls.stream()
-                .filter(call -> call.id().equals(id) && !isOver(call))
+        return oracle.records
+                .known()
+                .filter(call -> call.id().equals(id))
                 .findFirst()
                 .orElse(null);
-    }
-
-    boolean isOver(ModelCall call) {
-        return call.madeMillis() + call.keptMillis() <= model.moment.monotonicMillis();
-    }
-
-    /** Drops the calls that the table has forgotten, which must be past their promised time. */
-    void keepOnlyCalls(long nowMillis, Predicate<String> isKept) {
-        for (ModelCall call : model.finishedCalls) {
-            if (!isKept.test(call.id()) && nowMillis - call.madeMillis() < call.promisedMillis()) {
-                throw new IllegalStateException(call + " is forgotten too early");
-            }
-        }
-        model.finishedCalls.removeIf(call -> !isKept.test(call.id()));
     }
 }

@@ -165,6 +165,7 @@ final class GrantRules {
 
     void leave(ModelHolder holder, LockEvent.Type type, LockEvent.@Nullable Cause cause, String publisher) {
         oracle.events.reportGrant(holder, false);
+        model.onGrantEnded(holder);
         holder.isLeft = true;
         holder.withWaiters = false;
         model.cancelTimer("expire", holder);
@@ -185,6 +186,7 @@ final class GrantRules {
 
     void removeHolder(ModelHolder holder) {
         oracle.events.reportGrant(holder, false);
+        model.onGrantEnded(holder);
         model.holders.remove(holder);
         holder.lock.usedUtcMillis = model.moment.utcMillis();
         model.cancelTimer("expire", holder);

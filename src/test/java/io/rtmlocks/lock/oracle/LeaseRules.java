@@ -35,10 +35,11 @@ final class LeaseRules {
         } else if (request instanceof Lease.Extend extend && isIntact) {
             extendLease(session, extend, grants);
         } else if (request instanceof Lease.Finish && isIntact) {
-            model.committedLeftMillis = grants.stream()
+            long leftMillis = grants.stream()
                     .mapToLong(oracle.grantTimes::endsInMillis)
                     .min()
                     .orElseThrow();
+            oracle.records.beforeCommit(session, leftMillis);
             oracle.releasing.commit(session, request, grants);
             model.committed = model.holders.contains(grants.get(0)) ? null : grants.get(0).session;
         } else {
@@ -86,6 +87,7 @@ final class LeaseRules {
             oracle.releasing.release(own);
             return;
         }
+        model.onGrantEnded(own);
         own.isLeft = true;
         own.lease = null;
         model.cancelTimer("lease", own);
@@ -120,15 +122,16 @@ final class LeaseRules {
 
     /** It names a lease that still has locks, and says if one was committed or is no longer known. */
     Reply leaseGone(Request request, List<ModelHolder> grants) {
-        boolean isCommitted = model.finishedCalls.stream()
-                .filter(call -> call.isCommitted() && !oracle.calls.isOver(call))
+        boolean isCommitted = oracle.records
+                .known()
+                .filter(ModelCall::isCommitted)
                 .anyMatch(call -> request instanceof Request.OfLease named
                         ? call.lease().equals(new ModelLease(request.channel(), named.leaseId()))
                         : call.id().equals(model.caller().sessionId()));
         boolean isUnknown = grants.isEmpty()
                 && request instanceof Request.OfLease named
-                && model.finishedCalls.stream()
-                        .filter(call -> !oracle.calls.isOver(call))
+                && oracle.records
+                        .known()
                         .noneMatch(call -> new ModelLease(request.channel(), named.leaseId()).equals(call.lease()));
         if (isUnknown) {
             return Reply.Rejected.of(

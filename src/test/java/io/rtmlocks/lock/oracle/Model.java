@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -70,7 +71,10 @@ final class Model {
     /** The channels that a request has removed, and that have lost no lock since. */
     final Set<ChannelKey> removedChannels = new HashSet<>();
 
-    /** How long the lease that the current command commits would have lasted. */
+    /** The sessions whose leases have lost a lock in this command, in that order. */
+    final Set<ModelSession> leaseLosers = new LinkedHashSet<>();
+
+    /** How long the lease that the current command commits would have lasted; 0 if its records have no room to last that long. */
     long committedLeftMillis;
 
     /** The waits whose sessions know that they cannot end. */
@@ -88,6 +92,12 @@ final class Model {
         this.limits = limits;
         this.budget = new ModelBudget(sizes);
         this.storage = new ModelStorage(limits);
+    }
+
+    void onGrantEnded(ModelHolder holder) {
+        if (holder.lease != null && !holder.isLeft) {
+            leaseLosers.add(holder.session);
+        }
     }
 
     Caller caller() {

@@ -20,8 +20,6 @@ final class ModelBudget {
     private final Oracle.Sizes sizes;
     private final Map<String, Long> bytesByUser = new HashMap<>();
     private long bytes;
-    private Map<String, Long> callBytesByUser = Map.of();
-    private long callBytes;
 
     ModelBudget(Oracle.Sizes sizes) {
         this.sizes = sizes;
@@ -31,27 +29,6 @@ final class ModelBudget {
     void measure(long tableBytes, Stream<String> users, ToLongFunction<String> bytesOfUser) {
         bytes = tableBytes;
         users.forEach(userId -> bytesByUser.put(userId, bytesOfUser.applyAsLong(userId)));
-    }
-
-    /** Notes the sizes of the records of calls before a command. */
-    void measureCalls(long allBytes, Map<String, Long> bytesOfUsers) {
-        callBytes = allBytes;
-        callBytesByUser = bytesOfUsers;
-    }
-
-    boolean limitsCalls() {
-        return quota != null && quota.callRecordBytesMax() < Long.MAX_VALUE;
-    }
-
-    /** @param usesMargin whether the call keeps or frees a lock */
-    boolean hasRoomForKey(String userId, boolean usesMargin, boolean isFull) {
-        if (!limitsCalls()) {
-            return true;
-        }
-        long bytesMax = quota.callRecordBytesMax() + (usesMargin ? quota.callRecordBytesMax() / 8 : 0);
-        long heaviest = callBytesByUser.values().stream().reduce(0L, Math::max);
-        boolean isHeavy = heaviest > 0 && 8 * callBytesByUser.getOrDefault(userId, 0L) >= heaviest;
-        return callBytes <= bytesMax || (!isHeavy && !isFull);
     }
 
     long bytes() {

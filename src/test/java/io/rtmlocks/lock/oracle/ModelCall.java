@@ -7,18 +7,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The first reply of a call that is over; for one that has taken a lease, that lease.
  *
- * @param promisedMillis how long the table must remember the call, even if memory is short
+ * @param payer the user to whom the record counts; empty if it is kept only briefly
+ * @param endMillis when the call is forgotten
  */
 record ModelCall(
         String id,
         long requestId,
-        long madeMillis,
-        long keptMillis,
-        long promisedMillis,
+        String payer,
+        long endMillis,
+        long bytes,
         @Nullable Reply reply,
         @Nullable ModelLease lease,
         boolean isCommitted) {
     ModelCall later(long millis) {
-        return new ModelCall(id, requestId, madeMillis + millis, keptMillis, promisedMillis, reply, lease, isCommitted);
+        return new ModelCall(id, requestId, payer, endMillis + millis, bytes, reply, lease, isCommitted);
     }
 }

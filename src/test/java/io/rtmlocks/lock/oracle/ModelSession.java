@@ -19,6 +19,10 @@ final class ModelSession {
     long callRetentionMillis;
 
     long callRequestId;
+
+    /** Who made the call. A lease can be for another user. */
+    String senderId = "";
+
     final List<Call.Attempt> otherAttempts = new ArrayList<>();
 
     /** The lease that the call has taken, until it has ended. */

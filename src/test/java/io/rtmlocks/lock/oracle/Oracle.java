@@ -13,8 +13,8 @@ import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,15 @@ public final class Oracle implements CommandVisitor {
         long deadline();
 
         long item(String key, String value, String author);
+
+        /** The record that the present command makes of this call. */
+        long callRecord(String id);
+
+        /** The overhead for each user who has records of calls. */
+        long callAccount(String userId);
+
+        /** The whole table at the end of the present command, before it forgets the sessions of calls and what has expired. */
+        long tableWhenCallsEnd();
     }
 
     final AcquireRules acquiring;
@@ -54,6 +63,7 @@ public final class Oracle implements CommandVisitor {
     final SessionRules sessions;
     final RequestRules requests;
     final CallRules calls;
+    final CallRecordRules records;
     final ReplyRules replies;
     final ReplyCacheRules replyCache;
     final EventRules events;
@@ -83,6 +93,7 @@ public final class Oracle implements CommandVisitor {
         sessions = new SessionRules(this, model);
         requests = new RequestRules(this, model);
         calls = new CallRules(this, model);
+        records = new CallRecordRules(this, model, sizes);
         replies = new ReplyRules(this, model);
         replyCache = new ReplyCacheRules(model);
         events = new EventRules(this, model);
@@ -242,19 +253,9 @@ public final class Oracle implements CommandVisitor {
         model.budget.measure(bytes, users, bytesOfUser);
     }
 
-    /** Notes the bytes of the table's records of calls before a command. */
-    public void measureCalls(long bytes, Map<String, Long> bytesByUser) {
-        model.budget.measureCalls(bytes, bytesByUser);
-    }
-
     /** See {@link ReplyCacheRules#keepOnly}. */
     public void keepOnly(String sessionId, List<Snapshot.CachedReply> kept) {
         replyCache.keepOnly(sessionId, kept);
-    }
-
-    /** See {@link CallRules#keepOnlyCalls}. */
-    public void keepOnlyCalls(long nowMillis, Predicate<String> isKept) {
-        calls.keepOnlyCalls(nowMillis, isKept);
     }
 
     // What is compared with the table between commands
@@ -265,6 +266,15 @@ public final class Oracle implements CommandVisitor {
 
     public long permanentBytes() {
         return room.permanentBytes();
+    }
+
+    /** When each finished call is forgotten, by its id. */
+    public Map<String, Long> callEndsMillis() {
+        return model.finishedCalls.stream().collect(Collectors.toMap(ModelCall::id, ModelCall::endMillis));
+    }
+
+    public long callBytes() {
+        return records.bytes();
     }
 
     public long nextTimerMillis() {

@@ -46,9 +46,12 @@ final class RoomRules {
     }
 
     boolean isFull() {
+        return isFullAt(model.budget.bytes());
+    }
+
+    boolean isFullAt(long tableBytes) {
         StateQuota quota = model.budget.quota;
-        return quota != null
-                && model.budget.bytes() - (quota.unusedLockBytesMax() > 0 ? unusedBytes() : 0) >= quota.bytesMax();
+        return quota != null && tableBytes - (quota.unusedLockBytesMax() > 0 ? unusedBytes() : 0) >= quota.bytesMax();
     }
 
     private boolean addsPermanent(Request request, ModelSession session) {

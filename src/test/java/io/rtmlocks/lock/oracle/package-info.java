@@ -8,6 +8,7 @@
  *   <li>Acquiring and waiting: {@link AcquireRules}, {@link UserLimitRules}, {@link WaitRules}, {@link TakeOverRules}
  *   <li>Releasing, committing and revoking: {@link ReleaseRules}
  *   <li>Leases: {@link LeaseRules}
+ *   <li>The records of finished calls: {@link CallRecordRules}
  *   <li>The beginning and end of any grant: {@link GrantRules}
  *   <li>Setting and removing locks: {@link LockLifecycleRules}, {@link ChannelRules}
  *   <li>Storage: {@link StorageRules}, {@link ModelStorage}
