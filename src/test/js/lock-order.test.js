@@ -411,6 +411,28 @@ test(
   }),
 );
 
+for (const op of ["removeLock", "removeChannel"])
+  test(
+    `acquire_whoseOutcomeIsUnknownOnlyAfter_${op}_isRetriedWithoutCreatingTheLock`,
+    inWorld(async (world) => {
+      const rtm = await (await world.page()).loggedIn({}, { guardsRemovals: true });
+      const acquired = outcomeOf(rtm.lock.acquireLock({ ...LOCK, create: true, retry: true }));
+      outcomeOf(op === "removeLock" ? rtm.lock.removeLock(LOCK) : rtm.removeChannel(LOCK.channel));
+      await turn();
+      const acquire = world.last.expect("acquireLock", { create: true });
+      await world.last.reply(world.last.expect("ping"));
+      await world.last.reply(world.last.expect(op));
+
+      await world.last.refuse(acquire, OUTCOME_UNKNOWN);
+      await world.time.advance(2000);
+
+      const retry = world.last.received.find(({ id }) => id === acquire.id);
+      assert.ok(!retry.create);
+      await world.last.refuse(retry, -14008);
+      assert.notEqual(await acquired, "ok");
+    }),
+  );
+
 test("randomCalls_withRandomRefusals_leaveWhatTheyLeaveInTheirOrder", () =>
   forEachSeed(ORDER_SEEDS, (seed) => new OrderSimulation(seed, sdkOfPage, process.env.RTM_TRACE && console.log).run()));
 

@@ -90,6 +90,7 @@ export interface WireLoginReply extends LoginReply {
 
 /** The fields of a request that the SDK itself reads. Others are passed through. */
 export interface Fields extends Partial<Ref>, Pick<AcquireOptions, "retry" | "mode" | "maxHoldSeconds" | "takeOver">, ReleaseOptions {
+  create?: boolean;
   timeoutMs?: number;
   acquireId?: number;
   keepSeconds?: number;

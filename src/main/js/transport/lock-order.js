@@ -33,7 +33,8 @@
  *
  * A request that has overtaken an earlier one is repeated in its turn if it had no effect, or if the earlier one may undo it (`UNDONE_BY`).
  * If the refusal was lost with the connection, the replies to the resent requests show the same by their timestamps.
- * Removals, revocations and commits never overtake, because they must not happen twice: somebody else may have the lock by then.
+ * Removals, revocations and commits never overtake, because they must not happen twice: somebody else may have the lock by then. An
+ * admitted acquire can still end with an unknown outcome, so after a removal, the retry of an earlier acquire does not create the lock.
  *
  * The Java client keeps the same order in `LockOrder`.
  * @format
@@ -92,10 +93,12 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
 const wasSent = (/** @type {Request} */ { sends }) => sends > 0;
 const mayBeQueued = (/** @type {Request} */ { op, fields }) => op === "acquireLock" && !!fields.retry;
 const isFreeing = (/** @type {Request} */ { op }) => FREEING.includes(op);
+const isAcquire = (/** @type {Request} */ { op }) => op === "acquireLock";
 const isRelease = (/** @type {Request} */ { op }) => op === "releaseLock";
 export const isRemoval = (/** @type {{ op: string }} */ { op }) => op === "removeChannel";
 export const isStorageCall = (/** @type {{ op: string }} */ { op }) => op.endsWith("ChannelMetadata");
 const commitsToStorage = (/** @type {Request} */ { op, fields }) => op === "commitLock" && !!Object(fields).storage;
+const removesLocks = (/** @type {Request} */ { op, fields }) => op === "removeLock" || Object(fields).then === "remove";
 const usesStorage = (/** @type {Request} */ request) => isStorageCall(request) || commitsToStorage(request);
 const isWrite = (/** @type {Request} */ request) => isStorageCall(request) && request.op !== "getChannelMetadata";
 
@@ -329,6 +332,12 @@ export function createLockOrder(transmit, sendPing, hurry) {
         const place = /** @type {Place} */ (places.get(later));
         (place.resentEarlier ??= new Set()).add(request);
       }
+    },
+
+    /** The earlier acquires of the locks that this request removes. @param {Request} request */
+    acquiresRemovedBy(request) {
+      if (!isRemoval(request)) return removesLocks(request) ? before(request, isAcquire) : [];
+      return channelOf(request)?.list(isAcquire, ({ serial }) => serial < request.serial) ?? [];
     },
 
     /** A request whose turn has come has to wait for another reason. @param {Request} request */

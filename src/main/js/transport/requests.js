@@ -364,6 +364,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
     if (awaitsNewToken(request, reply.errorCode) || repeatsInTurn(request, reply)) return;
     request.endedWithoutEffect = hadNoEffect(reply);
     order.onAnswered(request, reply);
+    if (!error) for (const acquire of order.acquiresRemovedBy(request)) changeFields(acquire, { create: undefined });
     forget(request);
     // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
     if (LACKS_RIGHT.includes(reply.errorCode) && !request.mayLackRight)
@@ -427,7 +428,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden, objection
   const followAcquire = (request, formerId, acquireId) => {
     const coveredId = request.fields.acquireId ?? 0;
     if (coveredId < formerId || coveredId >= acquireId) return;
-    request.fields = { ...request.fields, acquireId };
+    changeFields(request, { acquireId });
+  };
+
+  /** @param {Request} request @param {Partial<Fields>} changes */
+  const changeFields = (request, changes) => {
+    request.fields = { ...request.fields, ...changes };
     request.text = textOf(request.id, request.op, request.fields);
   };
 

@@ -23,51 +23,74 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the requests that change a lock in the order in which they were made, although the client delays some for a rate limit, and
- * retries those that a node refuses. Normally requests leave without waiting for each other, and a wrong order is repaired afterwards.
+ * Makes the requests for a lock take effect in the order in which the application made them. The connection alone does not ensure that,
+ * because a request can be <b>postponed</b>:
  *
- * <p>A request that the client postpones holds up the later requests for its lock until it is sent. One that a node has refused counts as
- * postponed until its final reply, except an acquire that waits, because that may be queued for hours. The first row that fits applies:
+ * <ul>
+ *   <li>The client has not sent it yet, because of a rate limit, or because it waits for an earlier request.
+ *   <li>A node has refused it for the moment, and its retry has no final reply yet. A waiting acquire may be queued for hours, so it is
+ *       postponed only until its retry has been sent.
+ * </ul>
+ *
+ * <p>Most requests are sent without waiting for the replies to earlier ones, and a wrong order is repaired by repeating a request. That is
+ * impossible for an <b>irreversible</b> request, which must not happen twice: a removal, a revocation, a commit, or admitting, moving or
+ * dropping a waiter.
+ *
+ * <h2>Which request waits for which</h2>
+ *
+ * Both requests are for the same lock, and a channel's removal counts as a request for each of its locks. The first matching row applies.
  *
  * <pre>
- * a request that                     | waits for these earlier requests for its lock
- * -----------------------------------+---------------------------------------------------------------------------
- * releases the lock                  | commits and hand-overs of its grant, removals and revocations
- * keeps the lock, such as a renewal  | postponed ones that keep the lock too, until they are sent
- * is a write that the lock guards    | irreversible ones, and postponed acquires and releases
- * is irreversible, such as a removal | all, except an acquire that waits and is not postponed
- * is of any other kind               | irreversible ones, and postponed ones
+ * the later request             | waits while an earlier request is                    | so that
+ * ------------------------------+------------------------------------------------------+----------------------------------------
+ * a release                     | an unanswered irreversible request or hand-over      | that request still finds the grant
+ *                               |   that concerns its grant                            |
+ * a renewal                     | a postponed renewal that is not on its way           | the latest terms apply
+ * a write that the lock guards  | an unanswered irreversible request,                  | the guard sees the right owner
+ *                               |   or a postponed acquire or release                  |
+ * an irreversible request       | unanswered, unless it is a waiting acquire that has  | it never has to be repeated
+ *                               |   been sent                                          |
+ * any other, such as an acquire | postponed, or an unanswered irreversible request     | it does not overtake that request
  * </pre>
  *
  * <p>A release can therefore overtake an acquire, which {@link AcquireCall} or {@link Renewal} then undoes. A release that follows an
  * unsent {@code removeChannel} is dropped if the removal succeeds.
  *
- * <p>A request can also overtake one that the node refuses after both have been sent. The later request is then repeated after the earlier
- * one, in two cases:
+ * <p>A {@code getLock} or {@code getTicket} of the application must not find an owner whose release has not left yet. Until it is sent, it
+ * counts as a request for each lock that it reads and that such a request frees.
+ *
+ * <h2>Repairing the order</h2>
+ *
+ * If two requests have been sent and the node refuses the first for the moment, the second has overtaken it. The second is then repeated
+ * after the first, in two cases:
  *
  * <ul>
  *   <li>It has failed, perhaps only because it came too early. Its caller gets the second reply.
- *   <li>It has succeeded, but the earlier request may overwrite its effect. If that turns out not to have happened, a {@code setLock} is
- *       not repeated after all, because it could overwrite the changes of others.
+ *   <li>It has succeeded, but the first request may overwrite its effect. If that turns out not to have happened, a {@code setLock} is not
+ *       repeated after all, because it could overwrite the changes of others.
  * </ul>
  *
  * <p>A refusal can be lost with the connection. The overtaking then shows in the replies to the resent requests: the later one has the
  * older timestamp, because it comes from the shard's cache.
  *
- * <p>A channel's storage is shared by its locks, so its reads, writes and commits also wait for a postponed commit, and for a read or write
- * that is held back. A request that frees a lock waits for the replies to the channel's earlier reads and writes, so that the next owner
- * finds what was written. A commit to the storage only waits for those that are postponed, refused or guarded by its lock, because commits
- * and writes could otherwise never be on their way together. A channel's removal counts as a request for each of its locks and its storage.
+ * <p>A removal can overtake a waiting acquire in this way. The acquire's retry then waits for the reply to the removal. If the lock has
+ * been removed, {@link SessionLocks#start} ends the acquire's call. A retry that is still needed, to learn the outcome of an earlier
+ * attempt, no longer asks to create the lock. A removal with {@code onlyIfFree} must not cost the client a lock, so it does not overtake:
+ * it waits for a ping behind the acquire, because a node refuses a request before it answers a later ping.
  *
- * <p>A write waits for a refused write of the same key, and is repeated like a {@code setLock} if it has overtaken one. A commit cannot be
- * repeated, so of a commit and a write of the same key, the later one waits for the reply to the earlier one.
+ * <h2>Storage</h2>
  *
- * <p>A {@code getLock} or {@code getTicket} of the application must not find an owner whose release has not left yet. Until it is sent, it
- * counts as a request for each lock that it reads and that such a request frees.
+ * A channel's storage is shared by its locks, so these rules apply whichever locks the requests name. A channel's removal counts as a
+ * request for the storage too.
  *
- * <p>A removal can still overtake a waiting acquire whose refusal is on its way; {@link SessionLocks#start} then ends that acquire. A
- * removal with {@code onlyIfFree} must not cost the client a lock, so it waits for a ping behind the acquire: a node refuses a request
- * before it answers a later ping.
+ * <ul>
+ *   <li>A read, write or commit waits for a postponed commit, and for a read or write that is held back.
+ *   <li>A request that frees a lock waits for the replies to earlier reads and writes, so that the next owner finds what was written. A
+ *       commit to the storage waits only for those that are postponed, refused or guarded by its lock, because commits and writes could
+ *       otherwise never be on their way together.
+ *   <li>A write waits for a refused write of the same key, and is repeated like a {@code setLock} if it has overtaken one.
+ *   <li>Of a commit and a write of the same key, the later one waits for the reply to the earlier one.
+ * </ul>
  *
  * <p>The requests that are held back form chains: each is checked again only when those that it directly waits for have moved on. A reply
  * therefore costs the same however large a batch is. Confined to the event loop.
@@ -130,10 +153,10 @@ final class LockOrder {
         /** For a {@code setLock} or a write that has succeeded: the earlier requests because of which it is repeated. */
         private List<Place> undoers = List.of();
 
-        /** While the request is held back: the earlier ones that have to move on before it is checked again. */
+        /** While the request is held back: those that have to move on before it is checked again. */
         private final Set<Place> awaited = new HashSet<>();
 
-        /** The later requests that have found this one in their way. */
+        /** The requests that have found this one in their way. */
         private final Set<Place> followers = new LinkedHashSet<>();
 
         /** For a read or write: whether a request that frees a lock has waited for it or for a later one. */
@@ -404,12 +427,38 @@ final class LockOrder {
                     .forEach(this::pingBehind);
         }
         awaitedStorageCall(place).ifPresent(awaited::add);
+        if (place.isAcquire() && place.wasRefused) {
+            awaited.addAll(removalsThatOvertook(place));
+        }
         place.awaited.clear();
         place.awaited.addAll(awaited);
         awaited.forEach(earlier -> earlier.followers.add(place));
         place.isHeldBack = !awaited.isEmpty();
         place.isPostponed |= place.isHeldBack;
         return place.isHeldBack;
+    }
+
+    /** The later removals of this acquire's locks that are on their way. */
+    private List<Place> removalsThatOvertook(Place acquire) {
+        return Stream.concat(
+                        acquire.locks.stream().map(lock -> queue(lock, Kind.FREEING)),
+                        Stream.of(queue(acquire.channel, Kind.REMOVALS)))
+                .flatMap(queue -> queue.tailSet(acquire, false).stream())
+                .filter(later -> later.request.removesLocks() && later.request.isInFlight())
+                .toList();
+    }
+
+    /** Keeps the earlier acquires from bringing back the locks that this request has removed. */
+    void onRemoved(Request removal) {
+        Place place = places.get(removal);
+        if (place == null) {
+            return;
+        }
+        List<LockRef> subjects = removal.removesChannel() ? List.of(place.channel) : place.locks;
+        subjects.stream()
+                .flatMap(subject -> queue(subject, Kind.ALL).headSet(place, false).stream())
+                .filter(Place::isAcquire)
+                .forEach(acquire -> acquire.request.stopCreating());
     }
 
     /** The queues that have all the requests for which this one may have to wait. */
@@ -529,6 +578,9 @@ final class LockOrder {
         queue(place.channel, Kind.SENT).tailSet(place, false).stream()
                 .filter(later -> later.request.wasSent() && later.dependsOn(place))
                 .forEach(later -> later.overtaken.add(place));
+        if (request.removesLocks()) {
+            resumeAfter(place);
+        }
     }
 
     /** Whether this final reply came out of turn, so that the request has to be repeated. */

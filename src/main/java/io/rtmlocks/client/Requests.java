@@ -153,6 +153,18 @@ final class Requests {
             return operation.equals("removeChannel");
         }
 
+        boolean removesLocks() {
+            return removesChannel()
+                    || operation.equals("removeLock")
+                    || (operation.equals("commitLock") && "remove".equals(frame.get("then")));
+        }
+
+        /** For an acquire: its further attempts do not create a missing lock. The service still recognises them as retries. */
+        void stopCreating() {
+            frame.remove("create");
+            text = Frame.write(frame);
+        }
+
         boolean removesOnlyIfFree() {
             return operation.equals("removeLock") && Boolean.TRUE.equals(frame.get("onlyIfFree"));
         }
@@ -504,6 +516,9 @@ final class Requests {
         if (order.needsRepeat(request, reply)) {
             repeatInTurn(request, reply);
             return;
+        }
+        if (refusal == null && request.removesLocks()) {
+            order.onRemoved(request);
         }
         forget(request);
         if (refusal == null) {

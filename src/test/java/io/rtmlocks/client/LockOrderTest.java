@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.harness.Seeds;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LockOrderTest {
     private static final Map<String, Object> LOCK = Map.of("channel", "c", "lockName", "l");
     private static final List<Integer> TEMPORARY_REFUSALS = List.of(-10021, -14002, -14009);
-    private static final int RUNS = 500;
+    private static final Seeds SEEDS = new Seeds(500, 500, 5_000);
 
     private final ScriptedNode node = new ScriptedNode();
     private final LocksClient client = node.loggedIn();
@@ -122,6 +123,52 @@ class LockOrderTest {
 
         node.expectNothing();
         assertRemoved(grant);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"removeLock, false", "removeLock, true", "removeChannel, false"})
+    void acquireWithUnknownOutcome_thatARemovalOvertook_isRetriedWithoutCreatingTheLock(
+            String operation, boolean isCancelled) {
+        ScriptedNode upgraded = upgradedNode();
+        LocksClient host = upgraded.loggedIn();
+        CompletableFuture<Grant> grant = host.acquireAsync("c", "l", AcquireOptions.CREATE);
+        JsonObject acquire = upgraded.expect("acquireLock");
+        if (isCancelled) {
+            grant.cancel(false);
+            upgraded.expect("cancelAcquire");
+        }
+        host.request(operation, operation.equals("removeChannel") ? Map.of("channel", "c") : LOCK);
+        JsonObject removal = upgraded.expect(operation);
+
+        upgraded.refuse(acquire, -14002);
+        upgraded.loop.advance(1_000);
+        upgraded.expectNothing();
+        upgraded.reply(removal, Map.of());
+
+        if (!isCancelled) {
+            upgraded.expect("cancelAcquire");
+        }
+        JsonObject retry = upgraded.expect("acquireLock");
+        assertThat(retry.getLong("id")).isEqualTo(acquire.getLong("id"));
+        assertThat(retry.getMap()).doesNotContainKey("create");
+        assertThat(grant).isCompletedExceptionally();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-14002, -14008})
+    void acquire_thatARefusedRemovalOvertook_isRetriedBeforeIt(int code) {
+        client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("removeLock", LOCK);
+        node.refuse(node.expect("acquireLock"), -14009);
+        JsonObject removal = node.expect("removeLock");
+        node.loop.advance(1_000);
+        node.expectNothing();
+
+        node.refuse(removal, code);
+        node.loop.advance(1_000);
+
+        assertThat(node.expect("acquireLock").getBoolean("create")).isTrue();
+        node.expect("removeLock");
     }
 
     @Test
@@ -657,11 +704,14 @@ class LockOrderTest {
         private boolean isOwned;
 
         /** Applies a request, and returns its error code. A ttl of 0 means that the lock does not exist. */
-        int apply(String operation, int newTtl) {
+        int apply(String operation, int newTtl, boolean creates) {
             boolean existed = ttl > 0;
             switch (operation) {
                 case "setLock" -> ttl = newTtl;
                 case "acquireLock" -> {
+                    if (!existed && !creates) {
+                        return -14008;
+                    }
                     ttl = existed ? ttl : 10;
                     isOwned = true;
                 }
@@ -680,16 +730,12 @@ class LockOrderTest {
 
     @Test
     void randomRequests_withRandomRefusals_leaveWhatTheyLeaveInTheirOrder() {
-        for (int seed = 0; seed < RUNS; seed++) {
-            new RandomRun(seed).check();
-        }
+        SEEDS.forEach(seed -> new RandomRun(seed).check());
     }
 
     @Test
     void randomWrites_withLostRefusals_leaveWhatTheyLeaveInTheirOrder() {
-        for (int seed = 0; seed < RUNS; seed++) {
-            new RandomWrites(seed).check();
-        }
+        SEEDS.forEach(seed -> new RandomWrites(seed).check());
     }
 
     /** Writes and a commit share keys. The service refuses some, and its replies get lost with the connection. */
@@ -706,7 +752,7 @@ class LockOrderTest {
         private int refusalsLeft = 2;
         private int breaksLeft = 2;
 
-        RandomWrites(int seed) {
+        RandomWrites(long seed) {
             random = new SplittableRandom(seed);
             trace.add("seed " + seed);
         }
@@ -790,7 +836,7 @@ class LockOrderTest {
         /** Fewer than make the client try another node. */
         private int refusalsLeft = 2;
 
-        RandomRun(int seed) {
+        RandomRun(long seed) {
             random = new SplittableRandom(seed);
             trace.add("seed " + seed);
         }
@@ -801,7 +847,7 @@ class LockOrderTest {
             for (int i = 0; i < 5; i++) {
                 String operation = i == acquireAt ? "acquireLock" : random.nextBoolean() ? "setLock" : "removeLock";
                 call(operation, 20 + i);
-                expected.apply(operation, 20 + i);
+                expected.apply(operation, 20 + i, true);
                 serveFor(random.nextBoolean() ? 0 : random.nextInt(500));
             }
             serveFor(4_000);
@@ -839,7 +885,8 @@ class LockOrderTest {
                 node.refuse(request, TEMPORARY_REFUSALS.get(random.nextInt(TEMPORARY_REFUSALS.size())));
                 return;
             }
-            int code = service.apply(request.getString("op"), request.getInteger("ttl", 0));
+            int code = service.apply(
+                    request.getString("op"), request.getInteger("ttl", 0), request.getBoolean("create", false));
             if (code == 0) {
                 node.grant(request, request.getLong("id"), 300);
             } else {
