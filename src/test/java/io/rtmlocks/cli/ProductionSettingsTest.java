@@ -32,7 +32,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,10 +44,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag(Tags.SLOW)
 class ProductionSettingsTest {
     private static final String SECRET = "s".repeat(32);
+    private static final String UNIT = "conf/systemd/rtm-locks.service";
+    private static final String GO_LIVE = "src/docs/operating/go-live.md";
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     @TempDir
     private Path directory;
+
+    /** The other two ways name the file themselves, which {@link DeploymentExamples} checks. */
+    @Test
+    void manual_copiesTheProductionSettingsToWhereTheUnitReadsThem() throws IOException {
+        Path home = Path.of(firstGroup("WorkingDirectory=(.*)", read(UNIT)));
+        String settings = firstGroup("ExecStart=.* (?:-c|--config)[ =](\\S+)", read(UNIT));
+
+        String source = firstGroup("\\b(?:install|cp) .*?(\\S+) +" + Pattern.quote(settings) + "\\s", read(GO_LIVE));
+
+        assertThat(home.resolve(source)).isEqualTo(home.resolve(DeploymentExamples.PRODUCTION));
+    }
+
+    private static String firstGroup(String pattern, String text) {
+        Matcher matcher = Pattern.compile(pattern).matcher(text);
+        assertThat(matcher.find()).as("a match for %s", pattern).isTrue();
+        return matcher.group(1);
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"systemd", "compose", "kubernetes"})
@@ -88,13 +110,10 @@ class ProductionSettingsTest {
     /** Changes only the addresses and the data folder, so that the node runs alone on loopback, and lets it begin. */
     private RunningNode start(String way, Path file) throws IOException {
         DeploymentExamples examples = new DeploymentExamples(Files.writeString(directory.resolve("secret"), SECRET));
-        String page = read("src/docs/operating/go-live.md");
-        assertThat(page).contains("conf/production.yaml /etc/rtm-locks/rtm-locks.yaml");
         switch (way) {
             case "compose" -> examples.checkCompose(read("conf/docker/compose.yaml"));
             case "kubernetes" -> examples.checkKubernetes(read("conf/kubernetes/rtm-locks.yaml"));
-            default ->
-                examples.checkSystemd(read("conf/systemd/rtm-locks.service"), page.replaceAll("(?m)^(?!RTM_).*", ""));
+            default -> examples.checkSystemd(read(UNIT), read(GO_LIVE).replaceAll("(?m)^(?!RTM_\\w+=).*", ""));
         }
         assertThat(examples.problems()).isEmpty();
         Map<String, String> variables = new HashMap<>(examples.lastVariables());

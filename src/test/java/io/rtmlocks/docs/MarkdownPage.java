@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,7 +50,20 @@ record MarkdownPage(String text) {
                 .toList();
     }
 
-    /** The first cells of that table. */
+    /** All tables of the page. The first row of each is its head. */
+    List<List<List<String>>> tables() {
+        return Pattern.compile("(?m)(^\\|.*\n)+")
+                .matcher(text)
+                .results()
+                .map(table -> table.group()
+                        .lines()
+                        .filter(line -> !line.matches("[-|: ]+"))
+                        .map(MarkdownPage::cells)
+                        .toList())
+                .toList();
+    }
+
+    /** The first cells of the first table below the heading of this title. */
     List<String> firstColumn(String title) {
         return tableRows(title).stream().map(row -> row.get(0)).toList();
     }

@@ -21,10 +21,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReleaseScriptTest {
     private static final Path SCRIPT = Path.of("src/build/release.sh");
 
+    /** A version such as 25.0.1, with its last number as the second group. */
+    private static final Pattern JDK_VERSION = Pattern.compile("\\b([2-9]\\d\\.0\\.(?:\\d+\\.)*)(\\d+)");
+
     @TempDir
     private Path programs;
 
-    /** The check of Python comes next, and ends the script before it changes anything. */
     @ParameterizedTest
     @CsvSource({
         "17.0.22, false",
@@ -38,25 +40,31 @@ class ReleaseScriptTest {
         "26.0.1, false"
     })
     void jdk_isAcceptedFromItsPatchLevel(String version, boolean isAccepted) throws IOException {
+        assertThat(accepts(version)).isEqualTo(isAccepted);
+    }
+
+    @Test
+    void patchLevelOfTheManual_isTheOldestThatIsAccepted() throws IOException {
+        String manual = Files.readString(Path.of("src/docs/operating/upgrade.md"));
+
+        assertThat(JDK_VERSION.matcher(manual).results()).isNotEmpty().allSatisfy(level -> {
+            String justBefore = level.group(1) + (Integer.parseInt(level.group(2)) - 1) + ".99";
+            assertThat(accepts(level.group())).as(level.group()).isTrue();
+            assertThat(accepts(justBefore)).as(justBefore).isFalse();
+        });
+    }
+
+    /** The check of Python comes next, and ends the script before it changes anything. */
+    private boolean accepts(String version) throws IOException {
         install("mvn", "echo 'Java version: " + version + ", vendor: Eclipse Adoptium, runtime: /opt/jdk'");
         install("git", "true");
         ProcessBuilder script = new ProcessBuilder(SCRIPT.toString());
         script.environment().put("PATH", programs + ":" + System.getenv("PATH"));
         script.environment().put("PYTHON", "false");
 
-        assertThat(catchThrowable(() -> Programs.run(script)))
-                .hasMessageContaining(isAccepted ? "lacks pip" : "Maven runs on Java " + version);
-    }
-
-    @Test
-    void patchLevel_isThatOfTheManual() throws IOException {
-        String manual = Files.readString(Path.of("src/docs/operating/upgrade.md"));
-
-        assertThat(Pattern.compile("oldest=([\\d.]+)")
-                        .matcher(Files.readString(SCRIPT))
-                        .results())
-                .hasSize(1)
-                .allSatisfy(level -> assertThat(manual).contains(level.group(1)));
+        String message = catchThrowable(() -> Programs.run(script)).getMessage();
+        assertThat(message).containsAnyOf("lacks pip", "Maven runs on Java " + version);
+        return message.contains("lacks pip");
     }
 
     private void install(String name, String command) throws IOException {
