@@ -10,7 +10,7 @@ import { json } from "node:stream/consumers";
 import { JAVA, listen } from "./node.js";
 import { start } from "./processes.js";
 
-export const INTERFACES = ["Node.js", "Chromium", "Java", "HTTP", "command", "admin"];
+export const INTERFACES = ["Node.js", "Chromium", "Java", "HTTP", "LocksBackend", "command", "admin"];
 
 const CLIENTS = "src/bench/breadth/clients";
 const PROFILE = "target/bench/chromium";
@@ -44,9 +44,9 @@ export async function startClient(name, { socketUrl, httpUrl, managementUrl, byt
   const controlUrl = `http://${await listen(server)}/`;
 
   function command() {
-    if (name === "Java") {
-      return [...JAVA, "-cp", `${jar}:target/test-classes`, "io.rtmlocks.bench.BreadthClient", controlUrl, socketUrl];
-    }
+    const java = [...JAVA, "-cp", `${jar}:target/test-classes`, "io.rtmlocks.bench.BreadthClient", controlUrl];
+    if (name === "Java") return [...java, socketUrl];
+    if (name === "LocksBackend") return [...java, httpUrl];
     if (name === "Chromium") {
       rmSync(PROFILE, { recursive: true, force: true });
       mkdirSync(PROFILE, { recursive: true });

@@ -200,9 +200,9 @@ export const SCENARIOS = [
   ...group(50, "waiters", {
     async admitWaiter({ fixture, size, measure }) {
       const waiters = await fixture.queue(size);
-      const userIds = waiters.map(({ userId }) => userId);
-      assert.deepEqual(await measure(waiters), userIds);
-      return size;
+      const tokens = await measure(waiters);
+      assert.equal(new Set(tokens).size, size);
+      return assertTokens(tokens);
     },
     async moveWaiter({ fixture, size, measure }) {
       const moves = (await fixture.queue(size)).map((waiter) => ({ ...waiter, position: 1 + fixture.inputs.below(size) }));

@@ -33,7 +33,7 @@ export function httpOperations(url) {
     getLock: async (call) => (await api.getLock(call)).owner,
     getLocks: async (call) => (await api.listLocks(call)).locks.length,
     removeChannel: async (call) => (await api.removeChannel(call)).removedLocks,
-    admitWaiter: async (call) => (await api.admitWaiter(call)).owner,
+    admitWaiter: async (call) => (await api.admitWaiter(call)).fencingToken,
     moveWaiter: async (call) => (await api.moveWaiter(call)).position,
     dropWaiter: async (call) => (await api.dropWaiter(call)).dropped,
     readQueue: async (call) => (await api.getLock({ ...call, whole: true })).queue?.length,

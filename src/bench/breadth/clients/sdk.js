@@ -41,7 +41,7 @@ export async function sdkOperations(url) {
     getLock: async ({ channel, lockName }) => (await rtm.lock.getLock({ channel, only: lockName })).locks[0].owner,
     getLocks: async (call) => (await rtm.lock.getLock(call)).locks.length,
     removeChannel: async ({ channel }) => (await rtm.removeChannel(channel)).removedLocks,
-    admitWaiter: async (call) => (await rtm.lock.admitWaiter(call)).owner,
+    admitWaiter: async (call) => (await rtm.lock.admitWaiter(call)).fencingToken,
     moveWaiter: async (call) => (await rtm.lock.moveWaiter(call)).position,
     dropWaiter: async (call) => (await rtm.lock.dropWaiter(call)).dropped,
     readQueue: async ({ channel, lockName }) => (await rtm.lock.getLock({ channel, only: lockName, whole: true })).locks[0].queue?.length,
