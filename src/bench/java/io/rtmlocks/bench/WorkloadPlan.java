@@ -27,6 +27,7 @@ final class WorkloadPlan {
     private final List<Target> inMemory = new ArrayList<>();
     private final List<Target> onDisk = new ArrayList<>();
     private final List<Target> threeNodes = new ArrayList<>();
+    private final List<Target> oneShard = new ArrayList<>();
     private final List<Target> largerClusters = new ArrayList<>();
     private final Map<Workload, List<Target>> plan = new LinkedHashMap<>();
 
@@ -37,7 +38,7 @@ final class WorkloadPlan {
     WorkloadPlan(Map<String, String> builds, List<String> selected) {
         builds.forEach(this::addTargets);
         add(new Pairs("pairs-1", 1, 1), List.of(floor, inMemory, onDisk, threeNodes, peers));
-        add(new Pairs("pairs-64", 64, 1), List.of(floor, inMemory, onDisk, threeNodes, peers));
+        add(new Pairs("pairs-64", 64, 1), List.of(floor, inMemory, onDisk, threeNodes, oneShard, peers));
         add(new Pairs("pairs-64x16", 64, 16), List.of(floor, inMemory, onDisk, threeNodes, peers));
         add(new FirstMinute.OfNewCluster("first-minute"), List.of(threeNodes));
         add(new FirstMinute.OfRestartedNode("restarted-minute"), List.of(threeNodes));
@@ -60,6 +61,8 @@ final class WorkloadPlan {
             Program cluster = new Program.Cluster(name + "-" + size + "-disk", build, size, Map.of());
             (size == 3 ? threeNodes : largerClusters).add(new Target.ServiceTarget(cluster));
         }
+        oneShard.add(new Target.ServiceTarget(
+                new Program.Cluster(name + "-3-disk-1-shard", build, 3, Map.of("RTM_CLUSTER_SHARDS", "1"))));
     }
 
     private void addPageWorkload(String name) {
