@@ -55,6 +55,7 @@ final class EntryBatcher {
         if (nextEntry.isFull(settings.batchCommandsMax(), settings.batchBytesMax())) {
             tasks.runOrHalt(() -> propose(() -> {}));
         } else if (!canWait(command)) {
+            ports.rounds().onRequest();
             hurry();
         } else if (!isInRound) {
             isInRound = true;
@@ -95,7 +96,7 @@ final class EntryBatcher {
     private void leaveRound(int round) {
         isInRound = false;
         joinRound();
-        ports.rounds().onFinished(round);
+        ports.rounds().onFinished(ports.executor(), round);
     }
 
     private void propose(Runnable onCompleted) {

@@ -104,7 +104,9 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
                 clock,
                 factory.clocks()::monotonicMillis,
                 factory.clocks().random(),
-                factory.roundsByThread().computeIfAbsent(Thread.currentThread(), _ -> new ReplicationRounds()));
+                factory.roundsByThread()
+                        .computeIfAbsent(
+                                Thread.currentThread(), _ -> new ReplicationRounds(factory.clocks()::monotonicMillis)));
         this.stateMachine = stateMachine;
         this.tableTransfer =
                 new TableTransfer(ports, stateMachine, factory.settings().snapshotChunkBytes());

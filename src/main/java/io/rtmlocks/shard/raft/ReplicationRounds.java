@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,12 @@ import org.jspecify.annotations.Nullable;
  * is for each round, and a crowd that leaves would otherwise cause one for each page.
  *
  * <p>A round ends when all its entries are committed or lost. A shard that is slow or has no quorum delays the others by at most
- * {@link #WAIT_MILLIS_MAX}. Confined to the event loop.
+ * {@link #WAIT_MILLIS_MAX}.
+ *
+ * <p>Under load, a round is followed by a pause. The clients that it has answered are about to send their next requests, and would just
+ * miss a round that started at once, so the load would split into many small rounds. The pause ends when as many requests have arrived as
+ * were answered, and lasts no longer than the round did, which is what those clients would have waited otherwise. Confined to the event
+ * loop.
  */
 final class ReplicationRounds {
 
@@ -23,14 +29,31 @@ final class ReplicationRounds {
 
     static final long PATIENCE_MILLIS = 25;
 
+    /** With fewer requests in a round and behind it, a pause would save too little. */
+    static final int BUSY_REQUESTS = 8;
+
+    /** This many waiting requests end any pause. Larger rounds save little, and would keep the gateways and the disks idle in turn. */
+    static final int ENOUGH_REQUESTS = 64;
+
+    private final LongSupplier monotonicMillis;
     private final Map<String, String> fasterNodes = new HashMap<>();
     private List<Participant> waiting = new ArrayList<>();
     private int round;
     private int unfinished;
     private boolean isNextRoundUrgent;
+    private long startedMillis;
+    private int requestsInRound;
+    private int waitingRequests;
+
+    /** The number of waiting requests that ends the pause; 0 if there is no pause. */
+    private int expectedRequests;
 
     /** @param turn proposes the leader's entry. Its argument is the number of the round, which it must pass to {@link #onFinished} */
     private record Participant(RaftPorts.ShardExecutor executor, IntConsumer turn) {}
+
+    ReplicationRounds(LongSupplier monotonicMillis) {
+        this.monotonicMillis = monotonicMillis;
+    }
 
     /**
      * Runs {@code turn} on the executor when the next round starts. The caller must then call {@link #onFinished} or
@@ -50,23 +73,51 @@ final class ReplicationRounds {
         hurry(executor);
     }
 
-    /** Starts the next round as soon as the current one has ended. */
+    /** Starts the next round as soon as the current one and its pause have ended. */
     void hurry(RaftPorts.ShardExecutor executor) {
         if (isNextRoundUrgent || waiting.isEmpty()) {
             return;
         }
         isNextRoundUrgent = true;
-        int current = round;
         if (unfinished == 0) {
-            executor.execute(() -> startAfter(current));
+            startIfDue();
         } else {
+            int current = round;
             executor.schedule(WAIT_MILLIS_MAX, () -> startAfter(current));
         }
     }
 
-    void onFinished(int finishedRound) {
-        if (finishedRound == round && --unfinished == 0 && isNextRoundUrgent) {
-            waiting.getFirst().executor.execute(() -> startAfter(finishedRound));
+    /** Counts a command for the next round that a client is waiting for. */
+    void onRequest() {
+        if (++waitingRequests == expectedRequests) {
+            endPause(round);
+        }
+    }
+
+    void onFinished(RaftPorts.ShardExecutor executor, int finishedRound) {
+        if (finishedRound != round || --unfinished > 0) {
+            return;
+        }
+        int requests = Math.min(requestsInRound + waitingRequests, ENOUGH_REQUESTS);
+        long pauseMillis = Math.min(monotonicMillis.getAsLong() - startedMillis, WAIT_MILLIS_MAX);
+        if (requests >= BUSY_REQUESTS && requests > waitingRequests && pauseMillis > 0) {
+            expectedRequests = requests;
+            executor.schedule(pauseMillis, () -> endPause(finishedRound));
+        }
+        startIfDue();
+    }
+
+    private void endPause(int previousRound) {
+        if (round == previousRound) {
+            expectedRequests = 0;
+            startIfDue();
+        }
+    }
+
+    private void startIfDue() {
+        if (isNextRoundUrgent && expectedRequests == 0) {
+            int current = round;
+            waiting.getFirst().executor.execute(() -> startAfter(current));
         }
     }
 
@@ -85,6 +136,10 @@ final class ReplicationRounds {
         waiting = new ArrayList<>();
         unfinished = participants.size();
         isNextRoundUrgent = false;
+        startedMillis = monotonicMillis.getAsLong();
+        requestsInRound = waitingRequests;
+        waitingRequests = 0;
+        expectedRequests = 0;
         participants.forEach(each -> each.executor.execute(() -> each.turn.accept(started)));
     }
 

@@ -266,6 +266,25 @@ class ReplicatedLogTest {
         assertThat(leader.appliedCount).isEqualTo(before + 4);
     }
 
+    @Test
+    void clientsOfABusyRoundReturnOneByOne_shareTheNextRound() {
+        ReplicaNode leader = startAndElect();
+        delayMillis.put(leader.self, ReplicationRounds.BUSY_REQUESTS);
+        int answered = leader.appliedCount + ReplicationRounds.BUSY_REQUESTS;
+        for (int i = 0; i < ReplicationRounds.BUSY_REQUESTS; i++) {
+            leader.log.append("g", REQUEST);
+        }
+        runUntil(() -> leader.appliedCount == answered);
+
+        for (int i = 0; i < ReplicationRounds.BUSY_REQUESTS; i++) {
+            leader.log.append("g", REQUEST);
+            runFor(1);
+        }
+        runUntil(() -> leader.appliedCount > answered);
+
+        assertThat(leader.appliedCount).isEqualTo(answered + ReplicationRounds.BUSY_REQUESTS);
+    }
+
     /** The responses that confirm the first read have left the followers before the second one comes. */
     @Test
     void leaderIsCutOffBetweenTwoReads_answersOnlyTheFirst() {

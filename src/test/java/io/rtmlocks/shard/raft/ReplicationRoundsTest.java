@@ -7,6 +7,8 @@ import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplicationRoundsTest {
 
@@ -28,8 +30,21 @@ class ReplicationRoundsTest {
     }
 
     private void finish(String shard) {
-        rounds.onFinished(turns.getOrDefault(shard, -1));
+        rounds.onFinished(ports.executor(), turns.getOrDefault(shard, -1));
         runFor(0);
+    }
+
+    private void request(String shard, int count) {
+        for (int i = 0; i < count; i++) {
+            rounds.onRequest();
+        }
+        join(shard);
+    }
+
+    private void runRound(int requests, long millis) {
+        request("first", requests);
+        runFor(millis);
+        finish("first");
     }
 
     private void runFor(long millis) {
@@ -54,6 +69,57 @@ class ReplicationRoundsTest {
         finish("b");
 
         assertThat(turns).containsEntry("c", 2).containsEntry("d", 2);
+    }
+
+    @Test
+    void fewRequests_areNotFollowedByAPause() {
+        runRound(ReplicationRounds.BUSY_REQUESTS - 1, 3);
+        request("a", 1);
+
+        assertThat(turns).containsEntry("a", 2);
+    }
+
+    @Test
+    void underLoad_theNextRoundWaitsForAsManyRequestsAsWereAnswered() {
+        request("a", 5);
+        request("b", 4);
+        runFor(3);
+        finish("a");
+        request("c", 4);
+        assertThat(turns).containsOnlyKeys("a");
+
+        request("d", 1);
+
+        assertThat(turns).isEqualTo(Map.of("a", 1, "b", 2, "c", 2, "d", 2));
+    }
+
+    @Test
+    void enoughRequestsForAnEfficientRound_endThePause() {
+        runRound(10 * ReplicationRounds.ENOUGH_REQUESTS, 3);
+        request("a", ReplicationRounds.ENOUGH_REQUESTS);
+        assertThat(turns).containsEntry("a", 2);
+
+        request("b", ReplicationRounds.ENOUGH_REQUESTS);
+        runFor(3);
+        finish("a");
+        assertThat(turns).containsEntry("b", 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 3", "500, " + ReplicationRounds.WAIT_MILLIS_MAX})
+    void requestsDoNotArrive_thePauseIsAsLongAsTheRoundUpToALimit(long roundMillis, long pauseMillis) {
+        runRound(ReplicationRounds.BUSY_REQUESTS, roundMillis);
+        request("a", 1);
+        runFor(pauseMillis - 1);
+        assertThat(turns).doesNotContainKey("a");
+
+        runFor(1);
+        assertThat(turns).containsEntry("a", 2);
+
+        runFor(3);
+        finish("a");
+        request("b", 1);
+        assertThat(turns).as("the load has gone").containsEntry("b", 3);
     }
 
     @Test

@@ -75,7 +75,7 @@ final class VirtualPorts {
         };
         ShardClock clock = new ShardClock(
                 scheduler::nowMillis, () -> scheduler.nowMillis() * NANOS_PER_MILLI, PROCESS_PAUSE_MILLIS, 0);
-        return new RaftPorts(
-                executor, transport, clock, scheduler::nowMillis, new Random(seed), new ReplicationRounds());
+        ReplicationRounds rounds = new ReplicationRounds(scheduler::nowMillis);
+        return new RaftPorts(executor, transport, clock, scheduler::nowMillis, new Random(seed), rounds);
     }
 }
