@@ -9,6 +9,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.rtmlocks.lock.version.FormatVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +44,7 @@ public final class NodeBus {
         private final Map<Integer, Registration<ShardEndpoint>> shards = new ConcurrentHashMap<>();
         private final SharedNodeState shared = new SharedNodeState();
         private volatile @Nullable Registration<Consumer<byte[]>> member;
+        private volatile @Nullable Registration<Runnable> replicaWatcher;
         private volatile LiveNodes liveNodes;
 
         LocalNode(String address) {
@@ -87,6 +90,11 @@ public final class NodeBus {
      */
     public NodeBus ofGateway(int number) {
         return new NodeBus(vertx, busContext, GatewayAddress.of(number, address), this);
+    }
+
+    /** Builds the codecs of all messages, which would otherwise block the thread that sends the first one. */
+    public static void buildCodecs() {
+        var _ = NodeMessageCodec.encode(List.of(), FormatVersion.CURRENT);
     }
 
     public static String addressOf(String id) {
@@ -153,6 +161,16 @@ public final class NodeBus {
     /** Registers the receiver of each {@link MemberMessage}. The bus calls the endpoint on the given context. */
     public void registerMember(Context context, Consumer<byte[]> endpoint) {
         node.member = new Registration<>(context, endpoint);
+    }
+
+    /** Registers the receiver of {@link #onReplicaChange}. The bus calls it on the given context. */
+    public void watchReplicas(Context context, Runnable watcher) {
+        node.replicaWatcher = new Registration<>(context, watcher);
+    }
+
+    /** Tells this node that the status of one of its replicas has changed. */
+    public void onReplicaChange() {
+        run(node.replicaWatcher, Runnable::run);
     }
 
     /** Sends a message; one for this node itself is delivered without the network. */

@@ -48,6 +48,12 @@ record NodeProcess(
     /** How long an event loop may run queued tasks before it reads its connections again. This is Netty's minimum; the default is 1 s. */
     private static final String TASK_QUANTUM_MILLIS = "100";
 
+    /**
+     * Vert.x and Netty pass TLS keys through key stores in memory, and would spend a tenth of the start on deriving keys from their dummy
+     * passwords. A node writes no key store to a file.
+     */
+    private static final String KEY_STORE_ITERATIONS = "1";
+
     private static final String ANONYMOUS_WARNING = """
             ********************************************************************************
             *  INSECURE: everyone who reaches this node can log in as any user.            *
@@ -64,6 +70,7 @@ record NodeProcess(
         configs.getFirst().log().apply();
         UnsafeWarning.suppress();
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
+        Security.setProperty("keystore.pkcs12.keyPbeIterationCount", KEY_STORE_ITERATIONS);
         System.setProperty("io.netty.eventLoop.maxTaskProcessingQuantumMs", TASK_QUANTUM_MILLIS);
         List<PortDiagnosis.PortProblem> problems = portProblems();
         if (!problems.isEmpty()) {

@@ -78,6 +78,7 @@ public final class Cluster extends VerticleBase {
 
     private volatile List<Member> activeMembers = List.of();
     private List<Member> ownMembers = List.of();
+    private Map<Integer, ReplicaStatus> knownReplicas = Map.of();
     private volatile Map<Condition, String> problems = Map.of();
     private volatile String networkProblem = "";
     private volatile boolean isNameTaken;
@@ -123,6 +124,7 @@ public final class Cluster extends VerticleBase {
             LogEvent.LISTENS_ON_LOOPBACK.log(LOG, "why", loopbackProblem);
         }
         bus.registerMember(context, this::onReport);
+        bus.watchReplicas(context, this::onReplicaChange);
         membership.listen(
                 context, each -> bus.failureDetector().isPresent(NodeBus.addressOf(each.id())), this::onMembers);
         new AlignedTimers(vertx, clocks.nanos()).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
@@ -279,6 +281,14 @@ public final class Cluster extends VerticleBase {
         broadcastReport();
     }
 
+    /** Replicas often change together, and the first call then reports all of them. */
+    private void onReplicaChange() {
+        if (!replicas.get().equals(knownReplicas)) {
+            update();
+            broadcastReport();
+        }
+    }
+
     /** Ignores the members that lack the cluster's format: they belong to another cluster, and must not mistake this one for theirs. */
     private void updateContacts() {
         int usedVersion = bus.shared().usedVersion();
@@ -331,7 +341,7 @@ public final class Cluster extends VerticleBase {
         }
         // A starting node does not wait for a tick, and neither do the others for its answer.
         boolean hasNews = state.hasNews();
-        if (hasNews || map.bootstraps().isEmpty()) {
+        if (hasNews || map.bootstraps().isEmpty() || !health.isConfirmed()) {
             List<String> promise = state.ownCluster().promise();
             update();
             if (hasNews || !promise.equals(state.ownCluster().promise())) {
@@ -409,7 +419,8 @@ public final class Cluster extends VerticleBase {
     private void update() {
         updateContacts();
         state.setFitness(ownFitness());
-        map = state.onTick(replicas.get());
+        knownReplicas = replicas.get();
+        map = state.onTick(knownReplicas);
         health = state.health();
         problems = state.problems();
         publishMembers();

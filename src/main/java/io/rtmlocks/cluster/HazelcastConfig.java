@@ -7,6 +7,16 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.config.TcpIpConfig;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.instance.impl.DefaultNodeContext;
+import com.hazelcast.instance.impl.DefaultNodeExtension;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.instance.impl.NodeExtension;
+import com.hazelcast.logging.LogListener;
+import java.util.logging.Level;
+import com.hazelcast.client.impl.ClientEngine;
+import com.hazelcast.client.impl.NoOpClientEngine;
+import com.hazelcast.nio.MemberSocketInterceptor;
 import io.rtmlocks.bus.FailureDetector;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -39,18 +49,19 @@ final class HazelcastConfig {
             Map.entry("hazelcast.heartbeat.interval.seconds", "1"),
             Map.entry("hazelcast.max.no.heartbeat.seconds", String.valueOf(FailureDetector.ABSENT_MILLIS / 1_000)),
             Map.entry("hazelcast.wait.seconds.before.join", "0"),
+            Map.entry("hazelcast.connect.all.wait.seconds", "0"),
             Map.entry("hazelcast.max.join.seconds", "20"),
             Map.entry("hazelcast.merge.first.run.delay.seconds", "3"),
             Map.entry("hazelcast.merge.next.run.delay.seconds", "3"),
             Map.entry("hazelcast.graceful.shutdown.max.wait", "3"),
             Map.entry("hazelcast.partition.count", "31"),
             Map.entry("hazelcast.slow.operation.detector.enabled", "false"),
-            Map.entry("hazelcast.operation.thread.count", "2"),
+            Map.entry("hazelcast.health.monitoring.level", "OFF"),
+            Map.entry("hazelcast.operation.thread.count", "1"),
+            Map.entry("hazelcast.operation.response.thread.count", "1"),
             Map.entry("hazelcast.operation.generic.thread.count", "2"),
             Map.entry("hazelcast.io.thread.count", "1"),
-            Map.entry("hazelcast.event.thread.count", "1"),
-            Map.entry("hazelcast.clientengine.thread.count", "1"),
-            Map.entry("hazelcast.clientengine.query.thread.count", "1"));
+            Map.entry("hazelcast.event.thread.count", "1"));
 
     /**
      * The property that sets Hazelcast's listen address. Its list of network interfaces is not used for that, because with the list
@@ -75,6 +86,7 @@ final class HazelcastConfig {
         config.setProperty(CONNECT_FROM_ANY, String.valueOf(!listenHost.equals(settings.host())));
         config.getJetConfig().setEnabled(false);
         config.getMetricsConfig().setEnabled(false);
+        config.getCRDTReplicationConfig().setReplicationPeriodMillis(Integer.MAX_VALUE);
         config.getSerializationConfig().setJavaSerializationFilterConfig(exceptionsOnlyFilter());
         config.getMemberAttributeConfig()
                 .setAttribute(VERTX_NODE, UUID.randomUUID().toString())
@@ -122,6 +134,32 @@ final class HazelcastConfig {
             }
         };
         join.setTcpIpConfig(search.setEnabled(true).setConnectionTimeoutSeconds(1));
+    }
+
+    /**
+     * Installs the interceptor, because the setting for that works only in Hazelcast's enterprise edition. Also leaves out the services for
+     * Hazelcast's own clients.
+     *
+     * @param errorListener gets the errors that Hazelcast logs, including those of the join
+     */
+    static DefaultNodeContext nodeContext(MemberSocketInterceptor interceptor, LogListener errorListener) {
+        return new DefaultNodeContext() {
+            @Override
+            public NodeExtension createNodeExtension(Node node) {
+                node.getLoggingService().addLogListener(Level.SEVERE, errorListener);
+                return new DefaultNodeExtension(node) {
+                    @Override
+                    public MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
+                        return interceptor;
+                    }
+
+                    @Override
+                    public ClientEngine createClientEngine() {
+                        return new NoOpClientEngine();
+                    }
+                };
+            }
+        };
     }
 
     static Member memberOf(com.hazelcast.cluster.Member member) {

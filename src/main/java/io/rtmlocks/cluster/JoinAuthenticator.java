@@ -1,12 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import com.hazelcast.instance.EndpointQualifier;
-import com.hazelcast.instance.impl.DefaultNodeContext;
-import com.hazelcast.instance.impl.DefaultNodeExtension;
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.instance.impl.NodeExtension;
-import com.hazelcast.logging.LogListener;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HostAddress;
@@ -20,7 +14,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,26 +55,6 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
     /** From now on, refuses nodes that do not support this format version. */
     void requireVersion(int version) {
         requiredVersion = version;
-    }
-
-    /**
-     * Installs this interceptor as a node extension: the setting for interceptors works only in Hazelcast's enterprise edition.
-     *
-     * @param errorListener gets the errors that Hazelcast logs, including those of the join
-     */
-    DefaultNodeContext nodeContext(LogListener errorListener) {
-        return new DefaultNodeContext() {
-            @Override
-            public NodeExtension createNodeExtension(Node node) {
-                node.getLoggingService().addLogListener(Level.SEVERE, errorListener);
-                return new DefaultNodeExtension(node) {
-                    @Override
-                    public MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
-                        return JoinAuthenticator.this;
-                    }
-                };
-            }
-        };
     }
 
     @Override

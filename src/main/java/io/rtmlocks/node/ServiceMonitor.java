@@ -29,8 +29,11 @@ final class ServiceMonitor {
 
     private static final int INTERVAL_MILLIS = 250;
 
-    /** The polling interval while a single node starts. It is short because the node is ready moments after it opens its port. */
-    private static final int FIRST_INTERVAL_MILLIS = 10;
+    /** The polling interval while the node starts, so that it says soon when it is ready. */
+    private static final int FIRST_INTERVAL_MILLIS = 25;
+
+    /** A node that is not ready after this time waits for something else, such as other nodes. */
+    private static final int START_MILLIS_MAX = 10_000;
 
     private static final int UNRESPONSIVE_AFTER_MILLIS = 10_000;
 
@@ -63,12 +66,17 @@ final class ServiceMonitor {
     /** @return completes when the node is ready for the first time */
     Future<Void> start() {
         node.every(INTERVAL_MILLIS, this::observe);
-        if (cluster == null && identity.hasBegun()) {
-            long timer = node.vertx().setPeriodic(FIRST_INTERVAL_MILLIS, _ -> observe());
-            served.future().onComplete(_ -> node.vertx().cancelTimer(timer));
-            observe();
-        }
+        observeStart(nowMillis() + START_MILLIS_MAX);
         return served.future();
+    }
+
+    private void observeStart(long untilMillis) {
+        if (!served.future().isComplete() && nowMillis() < untilMillis) {
+            node.vertx().setTimer(FIRST_INTERVAL_MILLIS, _ -> observeStart(untilMillis));
+            if (identity.hasBegun()) {
+                observe();
+            }
+        }
     }
 
     synchronized void onDrain() {

@@ -234,6 +234,10 @@ final class GatewayStreams {
         return positions;
     }
 
+    boolean hasStream(String gateway) {
+        return byGateway.containsKey(gateway);
+    }
+
     private static final class GatewayStream {
         private final long id;
         private final @Nullable TableLimits limits;

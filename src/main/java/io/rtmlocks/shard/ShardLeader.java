@@ -25,6 +25,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +71,10 @@ final class ShardLeader {
     private boolean isFlushScheduled;
     private boolean isTickPending;
     private boolean isClosed;
+
+    /** The nodes that have answered an announcement of this leader. */
+    private final Set<String> answeredNodes = new HashSet<>();
+
     private long indexAtLastSweep;
     private long chargedSubscriptionBytes;
 
@@ -462,12 +469,26 @@ final class ShardLeader {
         indexAtLastSweep = table.lastIndex();
     }
 
+    /** Spares a node that has just started the wait for the next {@link #sweep}. Call it periodically. */
+    void announceToNewNodes() {
+        Set<String> nodes = bus.liveNodes().addresses();
+        if (!nodes.equals(answeredNodes)) {
+            answeredNodes.retainAll(nodes);
+            nodes.stream().filter(gatewayStreams::hasStream).forEach(answeredNodes::add);
+            announce(node -> !answeredNodes.contains(node));
+        }
+    }
+
     private void announce() {
+        announce(_ -> true);
+    }
+
+    private void announce(Predicate<String> receivers) {
         if (!isServing()) {
             return;
         }
         Map<String, List<LeaderAnnouncement.StreamPosition>> positionsByNode = gatewayStreams.positionsByNode();
-        for (String node : bus.liveNodes().addresses()) {
+        for (String node : bus.liveNodes().addresses().stream().filter(receivers).toList()) {
             List<LeaderAnnouncement.StreamPosition> positions = positionsByNode.getOrDefault(node, List.of());
             bus.send(
                     node,

@@ -114,7 +114,14 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     private void refresh() {
         clock.millis();
-        replica = new ReplicaStatus(
+        updateStatus();
+        replicaTable.poll();
+        usage.report(table(), log.isMember());
+        withLeader(ShardLeader::announceToNewNodes);
+    }
+
+    private void updateStatus() {
+        ReplicaStatus current = new ReplicaStatus(
                 log.bootstrapId(),
                 log.isVoter(),
                 replicaTable.isStopped(),
@@ -122,8 +129,10 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                 leadingTerm(),
                 log.group(),
                 log.laggingVoters());
-        replicaTable.poll();
-        usage.report(table(), log.isMember());
+        if (!current.equals(replica)) {
+            replica = current;
+            bus.onReplicaChange();
+        }
     }
 
     private LockTable table() {
