@@ -8,6 +8,7 @@ import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a Raft group as one replica knows them. While the replica leads, {@link MembershipRepair} changes them to match the nodes
@@ -21,6 +22,11 @@ final class GroupMembership {
 
     /** The latest committed membership of the Raft group that any node has reported. */
     private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
+
+    private @Nullable Committed committed;
+
+    /** The committed members in the forms that the periodic tasks ask for. MicroRaft replaces {@code source} whenever they change. */
+    private record Committed(RaftGroupMembers source, List<ReplicaEndpoint> members, List<ReplicaEndpoint> voters, ReplicaGroup group) {}
 
     GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
         this.raft = raft;
@@ -49,14 +55,29 @@ final class GroupMembership {
 
     /** @return all members known to this replica, learners included */
     List<ReplicaEndpoint> members() {
-        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getMembers());
+        return committed().members;
     }
 
     List<ReplicaEndpoint> voters() {
-        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getVotingMembers());
+        return committed().voters;
+    }
+
+    private Committed committed() {
+        RaftGroupMembers source = raft.node().getCommittedMembers();
+        if (committed == null || !committed.source.equals(source)) {
+            committed = new Committed(
+                    source,
+                    ReplicaEndpoint.listOf(source.getMembers()),
+                    ReplicaEndpoint.listOf(source.getVotingMembers()),
+                    ReplicaEndpoint.groupOf(source));
+        }
+        return committed;
     }
 
     List<String> laggingVoters() {
+        if (raft.asLeader() == null) {
+            return List.of();
+        }
         return voters().stream()
                 .filter(this::isLagging)
                 .map(ReplicaEndpoint::node)
@@ -88,6 +109,6 @@ final class GroupMembership {
     }
 
     ReplicaGroup group() {
-        return ReplicaEndpoint.groupOf(raft.node().getCommittedMembers());
+        return committed().group;
     }
 }

@@ -19,7 +19,7 @@ final class QuorumCheck {
     }
 
     void onReport(RaftNodeReport report) {
-        if (report.getReason() == RaftNodeReportReason.PERIODIC) {
+        if (report.getReason() == RaftNodeReportReason.PERIODIC && raft.asLeader() != null) {
             raft.execute(this::check);
         }
     }

@@ -60,6 +60,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private final ReplicatedLogFactory factory;
     private final int shard;
+    private final List<ReplicaEndpoint> initialMembers;
     private final RaftPorts ports;
     private final ShardStateMachine stateMachine;
     private final @Nullable ReplicaStorage storage;
@@ -92,6 +93,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
             ShardStateMachine stateMachine) {
         this.factory = factory;
         this.shard = shard;
+        this.initialMembers = ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
         this.storage = factory.storages().apply(shard);
         if (storage != null) {
             storage.attach(executor::execute, factory.bootstrap());
@@ -121,7 +123,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         ReplicaEndpoint self = transport.self();
         try {
             log = new ReplicatedLog(
-                    shard, self, initialMembers(), factory.settings(), ports, storage, stateMachine, this);
+                    shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
         } catch (RuntimeException | Error e) {
             // Expected: the stored state may be unreadable. onLogFailed reports it.
             wasVoter = storage != null && storage.isVoter();
@@ -358,7 +360,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         boolean isBehind = latest.index() > (log == null ? groupWhenStopped : group()).index();
         if (log != null) {
             log.membership().plan(latest, nextNodes);
-            if (log.isLeader()) {
+            if (log.isLeader() && !log.membership().members().containsAll(initialMembers)) {
                 notifyReplacedMembers(log.membership().members());
             }
             if (restarts > 0 && (isBehind || !isVoter())) {
@@ -383,17 +385,13 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
-    private List<ReplicaEndpoint> initialMembers() {
-        return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
-    }
-
     /**
      * Sends a removal notice to each initial member whose node has since joined with another disk. If that node returns with its old disk,
      * the replica cannot infer its removal, because the group still names the node. Other endpoints learn of their removal when they are
      * added again, but MicroRaft never adds an initial member again.
      */
     private void notifyReplacedMembers(List<ReplicaEndpoint> members) {
-        for (ReplicaEndpoint initial : initialMembers()) {
+        for (ReplicaEndpoint initial : initialMembers) {
             List<String> disks = members.stream()
                     .filter(each -> each.node().equals(initial.node()))
                     .map(ReplicaEndpoint::nodeIncarnation)
