@@ -19,6 +19,7 @@ enum Measure {
     HEAP_KIB_PER_LOCK("KiB heap/lock"),
     RSS_KIB_PER_LOCK("KiB RSS/lock"),
     CPU_PERCENT_PER_NODE("% of a core"),
+    THREADS_PER_NODE("threads of a node"),
     NODE_CPU_MICROS("µs CPU/op at each node"),
     PAIR_CPU_MICROS("µs CPU/pair at the busiest node"),
     VIEW_CPU_MICROS("µs CPU/view at the busiest node"),

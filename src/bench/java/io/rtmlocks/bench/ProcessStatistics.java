@@ -95,6 +95,16 @@ final class ProcessStatistics {
                 * MILLIS_PER_TICK;
     }
 
+    static long threads(Collection<Long> pids) throws IOException {
+        long count = 0;
+        for (long pid : pids) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
+                count += threads.count();
+            }
+        }
+        return count;
+    }
+
     static long residentKib(Collection<Long> pids) throws IOException {
         long kib = 0;
         for (long pid : pids) {

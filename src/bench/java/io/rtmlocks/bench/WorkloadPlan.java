@@ -42,6 +42,7 @@ final class WorkloadPlan {
         add(new Pairs("pairs-64x16", 64, 16), List.of(floor, inMemory, onDisk, threeNodes, peers));
         add(new FirstMinute.OfNewCluster("first-minute"), List.of(threeNodes));
         add(new FirstMinute.OfRestartedNode("restarted-minute"), List.of(threeNodes));
+        add(new EmptyNode("empty"), List.of(onDisk, threeNodes));
         add(new HandOff("handoff-8", 8), List.of(floor, inMemory));
         add(new SteadyPush("push-rooms", 300, 10, 600), List.of(nats, floor, inMemory, threeNodes));
         add(new SteadyPush("push-hall-10", 1, 1_000, 10), List.of(nats, floor, inMemory, threeNodes));
