@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What goes on in a member of a cluster while some of its event loops stand still. Each shard needs both nodes of this cluster. */
+/** The threads of a cluster's member, and what goes on while some of them stand still. Each shard needs both nodes of this cluster. */
 @Tag(Tags.SLOW)
 class NodeThreadsIT {
 
@@ -41,6 +41,14 @@ class NodeThreadsIT {
             });
             blocked.join();
         });
+    }
+
+    @Test
+    void hazelcast_hasNoThreadsForWhatIsNotUsed() {
+        assertThat(Thread.getAllStackTraces().keySet())
+                .map(Thread::getName)
+                .anyMatch(name -> name.endsWith(".partition-operation.thread-0"))
+                .noneMatch(name -> name.matches("hz\\..*\\.(HealthMonitor|partition-operation.thread-1|response-1)"));
     }
 
     @Test
