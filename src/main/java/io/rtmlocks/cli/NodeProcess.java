@@ -49,7 +49,7 @@ record NodeProcess(
     private static final String TASK_QUANTUM_MILLIS = "100";
 
     /**
-     * Vert.x and Netty pass TLS keys through key stores in memory, and would spend a tenth of the start on deriving keys from their dummy
+     * Vert.x and Netty pass TLS keys through key stores in memory, and would delay the start by deriving keys from their dummy
      * passwords. A node writes no key store to a file.
      */
     private static final String KEY_STORE_ITERATIONS = "1";

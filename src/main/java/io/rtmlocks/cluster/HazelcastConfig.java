@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import com.hazelcast.client.impl.ClientEngine;
+import com.hazelcast.client.impl.NoOpClientEngine;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
@@ -13,9 +15,6 @@ import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.logging.LogListener;
-import java.util.logging.Level;
-import com.hazelcast.client.impl.ClientEngine;
-import com.hazelcast.client.impl.NoOpClientEngine;
 import com.hazelcast.nio.MemberSocketInterceptor;
 import io.rtmlocks.bus.FailureDetector;
 import io.rtmlocks.config.Config.ClusterSettings;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.logging.Level;
 
 /**
  * The configuration of Hazelcast. The project uses it only for membership and failure detection, not for data.

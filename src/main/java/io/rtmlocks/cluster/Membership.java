@@ -210,7 +210,9 @@ public final class Membership implements MemberSource {
         HazelcastMismatch mismatch = new HazelcastMismatch();
         try {
             return HazelcastInstanceFactory.newHazelcastInstance(
-                    config, HazelcastInstanceFactory.createInstanceName(config), HazelcastConfig.nodeContext(authenticator, mismatch));
+                    config,
+                    HazelcastInstanceFactory.createInstanceName(config),
+                    HazelcastConfig.nodeContext(authenticator, mismatch));
         } catch (IllegalStateException e) {
             mismatch.throwIfSeen();
             List<String> older = authenticator.olderPeers();

@@ -23,13 +23,13 @@ import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.HashSet;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -488,7 +488,8 @@ final class ShardLeader {
             return;
         }
         Map<String, List<LeaderAnnouncement.StreamPosition>> positionsByNode = gatewayStreams.positionsByNode();
-        for (String node : bus.liveNodes().addresses().stream().filter(receivers).toList()) {
+        for (String node :
+                bus.liveNodes().addresses().stream().filter(receivers).toList()) {
             List<LeaderAnnouncement.StreamPosition> positions = positionsByNode.getOrDefault(node, List.of());
             bus.send(
                     node,

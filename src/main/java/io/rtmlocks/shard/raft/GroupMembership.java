@@ -26,7 +26,8 @@ final class GroupMembership {
     private @Nullable Committed committed;
 
     /** The committed members in the forms that the periodic tasks ask for. MicroRaft replaces {@code source} whenever they change. */
-    private record Committed(RaftGroupMembers source, List<ReplicaEndpoint> members, List<ReplicaEndpoint> voters, ReplicaGroup group) {}
+    private record Committed(
+            RaftGroupMembers source, List<ReplicaEndpoint> members, List<ReplicaEndpoint> voters, ReplicaGroup group) {}
 
     GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
         this.raft = raft;

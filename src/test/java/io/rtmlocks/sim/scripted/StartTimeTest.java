@@ -20,13 +20,17 @@ class StartTimeTest {
     void newCluster_isSoonReady() {
         assertThat(IntStream.range(0, SEEDS)
                         .map(seed -> millisUntilReady(cluster(seed), 0, 1, 2))
-                        .average().orElseThrow())
+                        .average()
+                        .orElseThrow())
                 .isLessThan(2_000);
     }
 
     @Test
     void restartedNode_isSoonReady() {
-        assertThat(IntStream.range(0, SEEDS).map(StartTimeTest::millisOfRestart).average().orElseThrow())
+        assertThat(IntStream.range(0, SEEDS)
+                        .map(StartTimeTest::millisOfRestart)
+                        .average()
+                        .orElseThrow())
                 .isLessThan(1_100);
     }
 
@@ -46,7 +50,8 @@ class StartTimeTest {
     private static int millisUntilReady(SimulatedCluster cluster, int... numbers) {
         IntStream.of(numbers).forEach(cluster::launch);
         int millis = 0;
-        while (!IntStream.of(numbers).allMatch(each -> cluster.node(each).core().state().isReady())) {
+        while (!IntStream.of(numbers)
+                .allMatch(each -> cluster.node(each).core().state().isReady())) {
             assertThat(millis).isLessThan(10_000);
             cluster.runFor(STEP_MILLIS);
             millis += STEP_MILLIS;
