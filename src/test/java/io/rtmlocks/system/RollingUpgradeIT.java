@@ -245,7 +245,6 @@ class RollingUpgradeIT {
      * leadership may be moving back to that node.
      */
     private static void administer(ProcessCluster cluster, int node) {
-        ShardLeaders.awaitBalanced(IntStream.range(0, cluster.size()).map(cluster::managementPort));
         AdminClient operator = new AdminClient(
                 cluster.managementPort(node), "Authorization", "Bearer " + TestSettings.MANAGEMENT_TOKEN);
         TestClient owner = cluster.login(node, "owner" + node);
