@@ -11,11 +11,11 @@ import { createBackend } from "../main/js/server.js";
 
 const PAGES = 48;
 const PAGES_PER_ROOM = 3;
-const PAIRS_PER_CONNECTION = 25;
+const PAIRS_PER_RESUME = 50;
 /** Enough acquire-and-release pairs to profile a request. A slow machine stops earlier, and gets a cache with fewer profiles. */
 const PAIRS = 5_000;
 const LOAD_MS_MAX = 45_000;
-const ATTEMPTS_MAX = 20;
+const ATTEMPTS_MAX = 60;
 const RETRY_MS = 500;
 /** With this close code, the session goes offline, and the page resumes it. */
 const CONNECTION_LOST = 4000;
@@ -35,7 +35,11 @@ export class TrainingLoad {
     this.#backend = createBackend({ url: urls, getToken: () => this.tokenOf("backend") });
   }
 
-  /** The SDK would need the package jose for this, which a build without tests does not install. @param {string} userId */
+  /**
+   * The SDK would need the package jose for this, which a build without tests does not install.
+   *
+   * @param {string} userId
+   */
   tokenOf(userId) {
     const claims = { sub: userId, exp: Math.floor(Date.now() / 1000) + 600 };
     const signed = [{ alg: "HS256" }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString("base64url")).join(".");
@@ -88,17 +92,15 @@ export class TrainingLoad {
   }
 
   /**
-   * Takes locks that nobody watches, and locks that the room watches and wants too. Every second page then loses its connection.
+   * Takes a lock that nobody watches, or one that the room watches and wants too. Now and then, the page loses its connection.
    *
    * @param {number} number
    */
   async #work(number) {
     const { rtm, disconnect } = this.#pages[number];
-    for (let pair = 0; pair < PAIRS_PER_CONNECTION; pair++) {
-      const channel = pair % 4 === 0 ? roomOf(number) : `desk-${number}`;
-      await rtm.lock.withLock({ channel, lockName: "document", create: true }, () => this.#pairs++);
-    }
-    if (number % 2 === 0) disconnect();
+    const channel = this.#pairs % 4 === 0 ? roomOf(number) : `desk-${number}`;
+    const pairs = await rtm.lock.withLock({ channel, lockName: "document", create: true }, () => ++this.#pairs);
+    if (pairs % PAIRS_PER_RESUME === 0) disconnect();
   }
 
   /** A new page saves under a lock, and leaves. @param {string} userId */
@@ -118,7 +120,8 @@ export class TrainingLoad {
 
   async #callApi() {
     const channel = "reports";
-    await this.#backend.withLease({ channel, lockName: "daily", create: true, seconds: 5 }, () => this.#backend.listLocks({ channel }));
+    const lease = { channel, lockName: `report-${this.#pairs}`, create: true, seconds: 60 };
+    await this.#backend.withLease(lease, () => this.#backend.listLocks({ channel }));
     const response = await fetch(`${this.#urls[0]}/sdk/dist/elements.min.js`);
     if (!response.ok) throw new Error(`the SDK: status ${response.status}`);
     await response.arrayBuffer();
@@ -142,7 +145,6 @@ async function repeat(use, needsMore = () => false) {
       hasSucceeded = true;
     } catch (error) {
       if (!hasSucceeded && attempt === ATTEMPTS_MAX) throw error;
-      console.log(`The training run retries after: ${error}`);
       await sleep(RETRY_MS);
     }
   }
