@@ -78,6 +78,8 @@ function bundle(outfile, entry, separate, output) {
       codeSplitting: false,
       generatedCode: { symbols: false },
       minify: true,
+      // A browser decodes a classic script in the encoding of its page, unless the server names a charset.
+      charset: "ascii",
       comments: { legal: true, annotation: false, jsdoc: false },
       postBanner: LICENCE.trim(),
       sourcemap: true,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -28,6 +28,12 @@ test("coreBundle_asAPlainScript_definesOnlyRTM", () => {
   runInNewContext(read("dist/rtm-locks.min.js"), page);
   assert.deepEqual(Object.keys(page), ["performance", "RTM"]);
   assert.deepEqual(Object.keys(page.RTM), ["default", "RTM", "LockLostError", "RtmError"]);
+});
+
+test("bundles_areAscii_soThatTheyRunOnAPageInAnyEncoding", () => {
+  const scripts = readdirSync(join(SDK, "dist")).filter((name) => /\.m?js$/.test(name));
+  assert.ok(scripts.includes("rtm-locks.min.js"));
+  assert.deepEqual(scripts.filter((name) => /\P{ASCII}/u.test(read(`dist/${name}`))), []);
 });
 
 /** The bytes that an app ships for some exports, minified and with gzip. Its bundler puts what is loaded on demand into other files. */
