@@ -111,10 +111,17 @@ class ArchiveIT {
         String cache = "-XX:AOTMode=on -XX:AOTCache=linked.aot";
 
         assertThat(outputOf(
-                        cache + " -XX:MaxRAM=256g -Xms16m -XX:+PrintCommandLineFlags -Xlog:aot+codecache+init",
+                        cache + " -XX:MaxRAM=58g -Xms16m -XX:+PrintCommandLineFlags -Xlog:aot+codecache+init",
                         "version"))
                 .contains("-XX:+UseCompressedOops", "-XX:+UseCompactObjectHeaders", "(format ")
                 .doesNotContainPattern("Loaded \\d+ AOT code entries");
+    }
+
+    /** The room for stored state depends on the heap, so it must not shrink for the sake of the cache. */
+    @Test
+    void heap_isHalfOfTheMemory_alsoWhereTheCacheDoesNotFit() throws Exception {
+        assertThat(outputOf("-XX:MaxRAM=256g -Xms16m -XX:+PrintCommandLineFlags", "version"))
+                .contains("-XX:MaxHeapSize=" + (128L << 30), "(format ");
     }
 
     @ParameterizedTest
