@@ -148,8 +148,9 @@ class SessionShardsInClusterTest {
         assertThat(second.closeCode()).isEqualTo(4409);
 
         TestClient third = cluster.resume(node, second);
-        if (third.loginReply.containsKey("partial")) {
-            // The node that was cut off has yet to find some leaders again.
+        if (third.loginReply.getJsonArray("held").size() < 2) {
+            // The node that was cut off has yet to find the leader of a shard with a lock.
+            assertThat(third.loginReply.getBoolean("partial")).isTrue();
             assertThat(third.closeCode()).isEqualTo(1013);
             third = cluster.resume(node, third);
         }
