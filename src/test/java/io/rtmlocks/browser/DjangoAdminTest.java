@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Django package in a stock admin. The last test stops the service. */
@@ -65,6 +67,7 @@ class DjangoAdminTest {
 
     @Test
     @Order(1)
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void testsOfTheShop_pass() throws IOException {
         assertThat(shop.test("shop")).containsPattern("Ran [1-9]\\d+ tests");
     }
