@@ -4,7 +4,7 @@ package io.rtmlocks.harness;
 /**
  * The JUnit tags of this project. {@code mvn verify} leaves out the tests with any tag but {@link #SIMULATION}, and so needs only a JDK,
  * Maven and a POSIX shell. {@code mvn verify -Pall} runs every test, and needs Linux. If a program is missing there, the test fails and
- * says what to install. Only {@code RollingUpgradeIT} skips itself, if the sources have no Git history.
+ * says what to install.
  *
  * <p>A test without a tag that needs Linux or a POSIX system has {@code @EnabledOnOs} or {@code @DisabledOnOs} with the reason, and is
  * skipped elsewhere. {@code .ci/install} installs the programs that the tagged tests need.

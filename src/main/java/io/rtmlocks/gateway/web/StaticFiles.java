@@ -224,9 +224,13 @@ public final class StaticFiles {
             }
             return Optional.ofNullable(files.get(name));
         }
+        Buffer content = read(name).orElse(null);
+        if (content == null) {
+            return Optional.empty();
+        }
         // The JDK cannot write Brotli, so the build compresses the SDK's scripts.
         Buffer brotli = read(name + ".br").orElse(null);
-        return read(name).map(content -> cache(name, new StaticFile(content, brotli, "")));
+        return Optional.of(cache(name, new StaticFile(content, brotli, "")));
     }
 
     /** @return the file that another thread has cached meanwhile, or else this one */

@@ -162,7 +162,11 @@ final class NodeQueryHandler {
 
     /** The fields that every reply about a replica has. The term is 0 unless the replica leads. */
     private static JsonObject replicaOf(ShardVerticle shard) {
-        return JsonObject.of("shard", shard.shard(), "term", shard.leadingTerm());
+        return replicaOf(shard.shard(), shard.leadingTerm());
+    }
+
+    private static JsonObject replicaOf(int shard, int term) {
+        return JsonObject.of("shard", shard, "term", term);
     }
 
     private static JsonObject replicaStatus(ShardVerticle shard) {
@@ -229,7 +233,7 @@ final class NodeQueryHandler {
 
     private static JsonObject replyWith(List<Found> all) {
         List<JsonObject> replicas = all.stream()
-                .map(found -> JsonObject.of("shard", found.shard(), "term", found.term())
+                .map(found -> replicaOf(found.shard(), found.term())
                         .put("entries", json(found.entries()))
                         // Without this, a node of 2.0.0 would report a loose search as incomplete.
                         .put("matchesLoosely", true))
