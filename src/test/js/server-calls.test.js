@@ -79,6 +79,16 @@ test("longWait_keepsTwoAttemptsOpen_untilOneIsAnswered", async (context) => {
   assert.deepEqual([openAtTheGrant, openAttempts().includes(true)], [[true, true, false, true], false]);
 });
 
+for (const [name, laterToken] of Object.entries({ expires: () => "expired", cannotBeFetched: () => Promise.reject("no provider") })) {
+  test(`longWait_goesOn_ifTheToken_${name}`, async (context) => {
+    const granted = () => new Promise((resolve) => setTimeout(() => resolve(success()), 25_000));
+    let tokens = 0;
+    const getToken = () => (tokens++ ? laterToken() : "valid");
+    const { locks, outcomeOf } = setUp(context, [granted, problem(401, -10009)], { getToken });
+    assert.deepEqual([await outcomeOf(locks.takeLease({ ...LOCK, waitMs: 60_000 })), tokens], [{ ttl: 10 }, 3]);
+  });
+}
+
 test("pauseOfGrants_isWaitedOutForWaitMs", async (context) => {
   const { locks, requests, outcomeOf } = setUp(context, [paused]);
   assert.equal((await outcomeOf(locks.takeLease({ ...LOCK, waitMs: 5000 }))).detail.cause, "GRANTS_PAUSED");

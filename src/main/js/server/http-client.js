@@ -47,7 +47,9 @@ const PAUSE_MS_FIRST = 100;
 const PAUSE_MS_MAX = 2000;
 
 const NO_CONTENT = 204;
-const TOKEN_STATUSES = [401, 403];
+const UNAUTHORIZED = 401;
+const TOKEN_STATUSES = [UNAUTHORIZED, 403];
+const GET_TOKEN_FAILED = "getToken has failed";
 /** These conditions last for minutes, so a request is retried only until its `waitMs` is over. */
 const LASTING_CAUSES = ["GRANTS_PAUSED", "DISK_FULL"];
 const [LOCK_OUTCOME_UNKNOWN, STORAGE_OUTCOME_UNKNOWN] = OUTCOME_UNKNOWN;
@@ -139,6 +141,13 @@ const mayHaveRun = (failure) =>
 /** @param {Outcome} outcome */
 const isFinal = (outcome) => outcome.kind === "RESULT" || (outcome.kind === "PROBLEM" && !UNDECIDED.includes(outcome.error.errorCode));
 
+/** @param {unknown} cause what `getToken` has thrown @returns {Outcome} */
+const tokenFailureOf = (cause) => ({ kind: "NOT_SENT", reason: GET_TOKEN_FAILED, cause });
+
+/** @param {Outcome} outcome */
+const isTokenFailure = (outcome) =>
+  outcome.kind === "PROBLEM" ? Object(outcome.error.detail).status === UNAUTHORIZED : Object(outcome).reason === GET_TOKEN_FAILED;
+
 /** @param {Failure} failure */
 const reasonOf = (failure) => (failure.kind === "PROBLEM" ? failure.error.reason : failure.reason);
 
@@ -198,10 +207,13 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
       const answer = await withTimeout(attemptMs, signal, () => attempt.outcome).catch((error) => {
         // An app that always aborts before the attempt times out would otherwise never get away from a frozen node.
         if (request.signal?.aborted && attempt.isSent()) avoid(index);
-        throw error;
+        if (signal.aborted || !waitingAttempts) throw error;
+        return tokenFailureOf(error);
       });
+      // An attempt that is waiting needs no new token, so the call goes on if `getToken` fails or its token has expired.
+      const lacksToken = waitingAttempts > 0 && !!answer && isTokenFailure(answer);
       // The test for "RESULT" only narrows the type of `answer`.
-      if (answer?.kind === "RESULT" || (answer && isFinal(answer))) return onFinal({ index, outcome: answer });
+      if (answer?.kind === "RESULT" || (answer && isFinal(answer) && !lacksToken)) return onFinal({ index, outcome: answer });
 
       const mayBeWaiting = !answer && attempt.isSent() && request.waitMs > 0;
       if (mayBeWaiting && waitingAttempts < WAITING_ATTEMPTS_MAX) {
@@ -217,7 +229,8 @@ export function createHttpClient({ url, timeoutMs = TIMEOUT_MS }) {
       const rounds = failures.length / nodes.length;
       const isRoundOver = Number.isInteger(rounds);
       const backoff = isRoundOver ? backoffMs(PAUSE_MS_FIRST, rounds - 1, PAUSE_MS_MAX) * (0.5 + Math.random() / 2) : 0;
-      const pauseMs = Math.max(backoff, (failure.kind === "PROBLEM" && failure.error.retryAfterMs) || 0);
+      const retryAfterMs = lacksToken ? attemptMsMax : (failure.kind === "PROBLEM" && failure.error.retryAfterMs) || 0;
+      const pauseMs = Math.max(backoff, retryAfterMs);
       const noUrlReachesApi = isRoundOver && failures.every(({ kind }) => kind === "TURNED_AWAY");
       const hasLastingCause = failure.kind === "PROBLEM" && LASTING_CAUSES.includes(causeOf(failure.error));
       // Do not start an attempt that has too little time to get its answer: it would only make the outcome unknown.
