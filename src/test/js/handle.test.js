@@ -2,6 +2,7 @@
 /** The handle of a page: the rows of the tables in editing.js, save-wait.js and public-state.js. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./support/in-memory.js";
 
@@ -530,4 +531,13 @@ test("idleOwnerWaiterAndWatcher_sendOnlyHeartbeats", inMemory(async ({ advance, 
   ops();
   await advance(96_000);
   assert.deepEqual(ops(), []);
+}));
+
+test("handle_worksWithACachedClientOfRelease2_0", inMemory(async ({ alice }) => {
+  const port = alice.lock[HANDLE_PORT]();
+  const { keep } = port;
+  port.keep = (...claim) => ({ ...keep(...claim), askAgain: undefined });
+  const handle = lockHandle(alice, DOC);
+  await handle.acquire();
+  assert.equal(handle.status, "held");
 }));
