@@ -53,6 +53,25 @@ test(
   }),
 );
 
+for (const option of ["ifAvailable", "steal"]) {
+  test(
+    `logout_isNotTakenForAnotherOwner: ${option}`,
+    inMemory(async ({ service, advance, alice }) => {
+      const locks = alice.locks(DOC.channel);
+      if (option === "steal") locks.request(DOC.lockName, () => new Promise(() => {})).catch(() => {});
+      await advance(100);
+      await service.disconnect("alice");
+      const outcome = locks.request(DOC.lockName, { [option]: true }, () => "called").catch(({ detail }) => detail?.cause);
+      await advance(100);
+
+      alice.logout();
+      await advance(5000);
+
+      assert.equal(await outcome, "LOGOUT");
+    }),
+  );
+}
+
 test(
   "setLock_whoseRefusalIsLost_doesNotUndoALaterOne",
   inMemory(async ({ service, advance, look }) => {
@@ -115,6 +134,8 @@ test(
 
     await alice.storage.setChannelMetadata("c", "MESSAGE", [{ key: "flag" }]);
     assert.equal((await alice.storage.getChannelMetadata("c", "MESSAGE")).metadata.flag.value, "");
-    await assert.rejects(alice.storage.setChannelMetadata("c", "MESSAGE", [{ key: "k", value: undefined }]), { errorCode: -10014 });
+    for (const item of [{ value: undefined }, { val: "text" }]) {
+      await assert.rejects(alice.storage.setChannelMetadata("c", "MESSAGE", [{ key: "k", ...item }]), { errorCode: -10014 });
+    }
   }),
 );

@@ -30,10 +30,14 @@ const NAMES = {
   getChannelMetadata: [],
 };
 
-/** In other SDKs, an item needs no value. @param {import("../base/internal.js").Json} item */
+/**
+ * In other SDKs, an item needs no value. An item with any other field may have a misnamed one, and must not empty its key.
+ * @param {import("../base/internal.js").Json} item
+ */
 function withValue(item) {
   const fields = item?.toJSON?.() ?? item;
-  return isObject(fields) && !("value" in fields) ? { ...fields, value: "" } : item;
+  const isOnlyKey = isObject(fields) && Object.keys(fields).every((name) => name === "key" || name === "revision");
+  return isOnlyKey ? { ...fields, value: "" } : item;
 }
 
 /** @param {string} method @param {Call} run */

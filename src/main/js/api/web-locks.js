@@ -14,6 +14,7 @@ import {
   FORBIDDEN,
   LockLostError,
   NO_SUCH_LOCK,
+  causeOf,
   codeOf,
   domError,
   forbidsRetry,
@@ -33,6 +34,9 @@ import { isActive, isQueued } from "../locks/claim.js";
 
 const EXCLUSIVE = "exclusive";
 const SHARED = "shared";
+
+/** Whether an acquire has failed because of another owner. A logout has the same code. @param {unknown} error */
+const isTaken = (error) => codeOf(error) === BUSY && causeOf(Object(error)) !== "LOGOUT";
 
 /** @param {WebLockFields} options */
 function checkOptions({ mode = EXCLUSIVE, ifAvailable, steal, signal }) {
@@ -132,7 +136,7 @@ export function createWebLocks(
       try {
         return await runTask(options, runStolen, { policy: STEAL });
       } catch (error) {
-        const wasOvertaken = [BUSY, NO_SUCH_LOCK].includes(codeOf(error));
+        const wasOvertaken = isTaken(error) || codeOf(error) === NO_SUCH_LOCK;
         if (hasBegun || !wasOvertaken || forbidsRetry(Object(error).detail)) throw error;
         await removal.promise.catch(ignore);
       }
@@ -166,7 +170,7 @@ export function createWebLocks(
       if (error instanceof LockLostError) {
         throw new LockLostError(error.detail, { name: "AbortError", result: error.result });
       }
-      const wasUnavailable = !hasBegun && codeOf(error) === BUSY;
+      const wasUnavailable = !hasBegun && isTaken(error);
       if (options.ifAvailable && wasUnavailable) return callback(null);
       throw error;
     } finally {
