@@ -4,13 +4,11 @@ package io.rtmlocks.bus;
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.GatewayAddress;
-import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,11 +88,6 @@ public final class NodeBus {
      */
     public NodeBus ofGateway(int number) {
         return new NodeBus(vertx, busContext, GatewayAddress.of(number, address), this);
-    }
-
-    /** Builds the codecs of all messages, which would otherwise block the thread that sends the first one. */
-    public static void buildCodecs() {
-        var _ = NodeMessageCodec.encode(List.of(), FormatVersion.CURRENT);
     }
 
     public static String addressOf(String id) {

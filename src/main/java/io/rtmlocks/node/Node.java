@@ -3,7 +3,6 @@ package io.rtmlocks.node;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
-import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.cluster.InitRequest;
 import io.rtmlocks.cluster.Member;
@@ -150,8 +149,6 @@ public final class Node {
         if (data != null) {
             joining.onFailure(_ -> data.close());
         }
-        // Joining mostly waits for other nodes.
-        NodeBus.buildCodecs();
         return joining.compose(joined -> {
             Future<Node> starting = deploy(joined.vertx(), data)
                     .compose(_ -> NodeThreads.ofMember(joined, options, config))

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class BinaryCodecs {
     /**
      * The codec for a record (see {@link ComponentCodec}), or for a sealed interface that is listed in {@link TypeNumbers}.
      *
-     * @throws IllegalArgumentException for a type that cannot be encoded
+     * @throws IllegalArgumentException for a type that cannot be encoded. A record's components are checked when the codec is first used
      */
     public static <T> BinaryCodec<T> of(Class<T> type) {
         return ofType(type);
@@ -40,13 +41,13 @@ public final class BinaryCodecs {
         records.forEach((tag, type) -> codec.add(
                 tag,
                 type,
-                Request.class.isAssignableFrom(type) ? ofLayout(RecordLayout.ofRequest(type)) : ofType(type)));
+                Request.class.isAssignableFrom(type) ? ofLayout(() -> RecordLayout.ofRequest(type)) : ofType(type)));
         return codec;
     }
 
-    private static <T> BinaryCodec<T> ofLayout(RecordLayout layout) {
-        return new ComponentCodec<>(
-                layout, each -> each.isNullable() ? nullable(ofType(each.type())) : ofType(each.type()));
+    private static <T> BinaryCodec<T> ofLayout(Supplier<RecordLayout> layout) {
+        return new LazyCodec<>(() -> new ComponentCodec<>(
+                layout.get(), each -> each.isNullable() ? nullable(ofType(each.type())) : ofType(each.type())));
     }
 
     @SuppressWarnings("unchecked") // a codec is stored under the type it is for
@@ -73,7 +74,7 @@ public final class BinaryCodecs {
             return enumConstants((Enum<?>[]) plain.getEnumConstants());
         }
         if (plain.isRecord()) {
-            return ofLayout(RecordLayout.of(plain));
+            return ofLayout(() -> RecordLayout.of(plain));
         }
         throw new IllegalArgumentException("no binary form for " + type);
     }

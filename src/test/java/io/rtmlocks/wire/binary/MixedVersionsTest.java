@@ -107,8 +107,10 @@ class MixedVersionsTest {
 
     @Test
     void wrongAnnotation_isRefusedWithWhatToDo() {
-        assertThatThrownBy(() -> BinaryCodecs.of(WithoutDefault.class))
+        assertThatThrownBy(() ->
+                        written(EARLIER, new WithoutDefault(Mode.EXCLUSIVE), BinaryCodecs.of(WithoutDefault.class)))
                 .hasMessage("WithoutDefault can be read without mode: make it @Nullable");
-        assertThatThrownBy(() -> BinaryCodecs.of(TooNew.class)).hasMessageContaining("raise FormatVersion.CURRENT");
+        assertThatThrownBy(() -> written(EARLIER, new TooNew(0), BinaryCodecs.of(TooNew.class)))
+                .hasMessageContaining("raise FormatVersion.CURRENT");
     }
 }
