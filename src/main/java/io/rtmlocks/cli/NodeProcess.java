@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.lock.version.Release;
@@ -13,6 +14,7 @@ import io.rtmlocks.node.ops.IdleMemory;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.UnknownLoggers;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;
@@ -78,6 +80,8 @@ record NodeProcess(
         }
         LogEvent.NODE_STARTING.log(LOG, "version", Release.VERSION, "java", Release.JAVA);
         logWarnings.run();
+        UnknownLoggers.in((LoggerContext) LoggerFactory.getILoggerFactory())
+                .forEach(name -> LogEvent.UNKNOWN_LOGGER.log(LOG, "name", name));
         for (Config config : configs) {
             config.http().tls().awaitValid();
             config.cluster().tls().awaitValid();

@@ -21,6 +21,9 @@ public enum LogEvent {
     EMBEDDED_NODE_FAILED(Level.ERROR, "the embedded node cannot go on, so it has stopped and told the app"),
     INTERNAL_ERROR(Level.ERROR, "internal error: the node ended what it affected, and goes on; report the stack trace"),
     LOG_LINES_DROPPED(Level.WARN, "the reader of the log was too slow, so lines before this one were dropped"),
+    UNKNOWN_LOGGER(
+            Level.WARN,
+            "logback.xml gives an appender to a logger that does not exist, so it stays empty: correct the name"),
     FEW_DESCRIPTORS(
             Level.WARN,
             "the open file limit is lower than limits.connections: raise LimitNOFILE in systemd, or ulimit -n"),

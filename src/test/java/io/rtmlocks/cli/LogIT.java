@@ -49,6 +49,23 @@ class LogIT {
     }
 
     @Test
+    void appenderOfALoggerThatDoesNotExist_isReported() throws Exception {
+        String loggers = """
+                <logger name="io.rtmlocks.admin"><appender-ref ref="CONSOLE"/></logger>
+                <logger name="io.rtmlocks.node.admin"><appender-ref ref="CONSOLE"/></logger>
+                <root""";
+        Path file = Files.writeString(
+                directory.resolve("logback.xml"),
+                Files.readString(Path.of("conf/logback.xml")).replace("<root", loggers));
+
+        assertThat(logOfRun(Map.of("JAVA_TOOL_OPTIONS", "-Dlogback.configurationFile=" + file), "dev", "--port", "0"))
+                .filteredOn(line -> line.contains("unknown-logger"))
+                .singleElement()
+                .satisfies(line ->
+                        assertThat(new JsonObject(line).getString("name")).isEqualTo("io.rtmlocks.admin"));
+    }
+
+    @Test
     void onMacOs_nothingWarnsAboutDns() throws Exception {
         assertThat(logOfRun(Map.of("JAVA_TOOL_OPTIONS", "-Dos.name=Darwin"), "dev", "--port", "0"))
                 .noneMatch(line -> line.contains("io.netty"));
