@@ -254,17 +254,26 @@ class RollingUpgradeIT {
             String channel = "administered" + node + "-" + i;
             String lock = "locks/MESSAGE/" + channel + "/l";
             long token = acquire(owner, channel);
-            JsonObject found = await().atMost(30, TimeUnit.SECONDS)
-                    .until(
-                            () -> operator.get("locks?find=" + channel),
-                            reply -> reply.getInteger("shardsWithoutLeader") == 0);
-            assertThat(found.getJsonArray("locks")).isNotEmpty();
-            operator.postUntilAvailable(lock + "/revoke", JsonObject.of("fencingToken", token));
-            operator.postUntilAvailable(lock + "/remove", JsonObject.of("maxFencingToken", acquire(owner, channel)));
+            assertThat(findLocks(operator, channel)).isNotEmpty();
+
+            operator.postUntilDecided(lock + "/revoke", JsonObject.of("fencingToken", token));
+            long nextToken = acquire(owner, channel);
+            assertThat(nextToken).isGreaterThan(token);
+
+            operator.postUntilDecided(lock + "/remove", JsonObject.of("maxFencingToken", nextToken));
+            assertThat(owner.callSuccessfully("getLock", "channel", channel).getJsonArray("locks"))
+                    .isEmpty();
         }
-        assertThat(operator.postUntilAvailable("users/owner" + node + "/sign-out", new JsonObject())
-                        .getBoolean("known"))
-                .isTrue();
+        operator.postUntilDecided("users/owner" + node + "/sign-out", new JsonObject());
+        await().atMost(1, TimeUnit.MINUTES).until(owner::isClosed);
+    }
+
+    private static JsonArray findLocks(AdminClient operator, String channel) {
+        return await().atMost(30, TimeUnit.SECONDS)
+                .until(
+                        () -> operator.get("locks?find=" + channel),
+                        reply -> reply.getInteger("shardsWithoutLeader") == 0)
+                .getJsonArray("locks");
     }
 
     private static long acquire(TestClient client, String channel) {

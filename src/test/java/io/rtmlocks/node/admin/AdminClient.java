@@ -17,7 +17,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** A client for the administration API of a node. It validates every reply against the OpenAPI description. */
@@ -54,14 +56,23 @@ public final class AdminClient {
         return bodyOfSuccess(send("POST", path, body.encode(), "Content-Type", "application/json"));
     }
 
-    /** Repeats the request while it gets 503, with which a node says that a shard has no leader and that nothing was changed. */
-    public JsonObject postUntilAvailable(String path, JsonObject body) {
-        return bodyOfSuccess(await().pollInSameThread()
+    /**
+     * Performs an action while leaders may change, as an operator would. It repeats the request after 503, which says that nothing was
+     * changed, and after 504, which leaves that open. After a 504, the repetition may be refused because the action is done already, so the
+     * caller must check its effect.
+     */
+    public void postUntilDecided(String path, JsonObject body) {
+        List<Integer> statuses = new ArrayList<>();
+        Reply last = await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(Duration.ofSeconds(30))
-                .until(
-                        () -> send("POST", path, body.encode(), "Content-Type", "application/json"),
-                        reply -> reply.status() != 503));
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> send("POST", path, body.encode(), "Content-Type", "application/json"), reply -> {
+                    statuses.add(reply.status());
+                    return reply.status() != 503 && reply.status() != 504;
+                });
+        assertThat(last.status())
+                .as(last.body().encode())
+                .isIn(statuses.contains(504) ? List.of(200, 404, 409) : List.of(200));
     }
 
     private static JsonObject bodyOfSuccess(Reply reply) {
