@@ -25,7 +25,8 @@ class LauncherTest {
     /** Runs a real Java with the launcher's options, but without the program. */
     private static final String PRINT_FLAGS = """
             for option; do shift; [ "$option" != -jar ] || option=-version; set -- "$@" "$option"; done
-            exec '%s' -XX:ActiveProcessorCount=1 -XX:+PrintCommandLineFlags "$@\"""".formatted(PackagedJar.JAVA);
+            exec '%s' -XX:ActiveProcessorCount=1 -XX:+UnlockDiagnosticVMOptions \\
+              -XX:+PrintCommandLineFlags "$@\"""".formatted(PackagedJar.JAVA);
 
     /** A shell exports a variable that it has inherited, even after a script has assigned another value to it. */
     @Test
@@ -53,6 +54,9 @@ class LauncherTest {
         "JDK_JAVA_OPTIONS, -XX:+UseZGC, Z",
         "_JAVA_OPTIONS, -XX:+UseParallelGC, Parallel",
         "JAVA_OPTS, @options, Parallel",
+        "JAVA_OPTS, @heap, G1",
+        "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=plain, G1",
+        "JAVA_OPTS, @nested, Parallel",
         "JDK_JAVA_OPTIONS, \"@options\", Parallel",
         "JAVA_OPTS, -XX:VMOptionsFile=options, Parallel"
     })
@@ -60,6 +64,9 @@ class LauncherTest {
             String variable, String options, String collector, @TempDir Path archive) throws Exception {
         launcherIn(archive, PRINT_FLAGS);
         Files.writeString(archive.resolve("options"), "-XX:+UseParallelGC");
+        Files.writeString(archive.resolve("heap"), "# -XX:+UseSerialGC\r\n-Xmx64m\r\n");
+        Files.writeString(archive.resolve("plain"), "-Xmx64m");
+        Files.writeString(archive.resolve("nested"), "-XX:VMOptionsFile=options");
 
         assertThat(run(archive, "serve", variable, options)).contains("-XX:+Use" + collector + "GC");
     }
@@ -87,7 +94,9 @@ class LauncherTest {
     void cache_isUsedOnlyWithTheJarOfItsBuild(String command, String cache, @TempDir Path folder) throws Exception {
         Path archive = folder.resolve("my programs").toAbsolutePath();
         launcherIn(archive, "printf '%s\\n' \"$@\"");
-        assertThat(run(archive, command, "JAVA_OPTS", "-XX:+UseSerialGC").lines())
+        Files.writeString(archive.resolve("options"), "-Xmx64m");
+        assertThat(run(archive, command, "JAVA_OPTS", "-XX:+UseSerialGC @options")
+                        .lines())
                 .contains("-XX:AOTCache=" + archive.toRealPath().resolve(cache));
 
         for (long jarMillis : List.of(BUILD_MILLIS - 2_000, BUILD_MILLIS + 2_000)) {

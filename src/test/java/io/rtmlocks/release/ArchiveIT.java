@@ -63,7 +63,7 @@ class ArchiveIT {
         }
         Path path = Files.createDirectory(directory.resolve("path"));
         Files.createSymbolicLink(path.resolve("rtm-locks"), home.resolve("bin/rtm-locks"));
-        for (String program : List.of("sh", "env", "dirname", "readlink", "echo")) {
+        for (String program : List.of("sh", "env", "dirname", "readlink", "sed", "echo")) {
             Files.createSymbolicLink(path.resolve(program), Browsers.required(program));
         }
     }
@@ -117,6 +117,16 @@ class ArchiveIT {
                 .doesNotContainPattern("Loaded \\d+ AOT code entries");
     }
 
+    @Test
+    void cache_isUsedWithJmxAndFlightRecorder_andWithAFileOfOptions() throws Exception {
+        String options = "-Dcom.sun.management.jmxremote -XX:StartFlightRecording -Xlog:class+load:file=tools.log";
+        Files.writeString(directory.resolve("options"), options);
+
+        assertThat(outputOf("@options", "version")).contains("(format ");
+        assertThat(Files.readString(directory.resolve("tools.log")))
+                .contains("io.rtmlocks.cli.RootCommand source: shared objects file");
+    }
+
     /** The room for stored state depends on the heap, so it must not shrink for the sake of the cache. */
     @Test
     void heap_isHalfOfTheMemory_alsoWhereTheCacheDoesNotFit() throws Exception {
@@ -142,7 +152,7 @@ class ArchiveIT {
     }
 
     @Test
-    void onlyNodeOfACluster_limitsInlining_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
+    void onlyNodeOfACluster_limitsInlining_usesTheProfiles_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
         Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasHugePages =
                 Files.exists(setting) && !Files.readString(setting).contains("[never]");
@@ -152,8 +162,8 @@ class ArchiveIT {
         String member = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
         String overridden = outputOf("-XX:+PrintCommandLineFlags -XX:FreqInlineSize=325", "serve", "--help");
 
-        assertThat(single).doesNotContain("FreqInlineSize", "HugePages");
-        assertThat(member).contains("-XX:FreqInlineSize=60");
+        assertThat(single).contains("-XX:-AOTReplayTraining").doesNotContain("FreqInlineSize", "HugePages");
+        assertThat(member).contains("-XX:FreqInlineSize=60").doesNotContain("-XX:-AOTReplayTraining");
         assertThat(member.contains("-XX:+UseTransparentHugePages")).isEqualTo(hasHugePages);
         assertThat(overridden).contains("-XX:FreqInlineSize=325");
     }
