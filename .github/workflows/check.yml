@@ -29,15 +29,15 @@ jobs:
             tar -xz -C /opt
           echo /opt/apache-maven-3.10.3/bin >> "$GITHUB_PATH"
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The upgrade test builds the previous release from its commit.
           persist-credentials: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
