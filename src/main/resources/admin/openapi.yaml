@@ -950,8 +950,8 @@ components:
         takenBy:
           type: string
           description: >-
-            Only for a lease: the user who has asked for it. If that user took the lease in another user's name, the history and the events
-            of the lock name only the other user.
+            Only for a lease: the user who has asked for it. If that user took the lease in another user's name, the other user is the
+            owner.
         mode: { type: string, enum: [shared], description: "Omitted for an exclusive grant or request." }
         deadlock: { type: boolean, description: "Present for a waiter that is part of a deadlock, or blocked by one." }
         waitsFor:
