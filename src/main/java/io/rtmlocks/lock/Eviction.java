@@ -15,8 +15,8 @@ import java.util.List;
  */
 final class Eviction {
 
-    /** The name that appears as {@code publisher} in the lock events of an eviction. */
-    private static final String OPERATOR = "_admin";
+    /** The user of an operator's requests, and the {@code publisher} in the lock events of an eviction. */
+    static final String OPERATOR = "_admin";
 
     private Eviction() {}
 

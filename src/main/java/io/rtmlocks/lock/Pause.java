@@ -134,7 +134,7 @@ public final class Pause {
             case Lease.End release -> release.keepSeconds() > 0 && Leases.exists(release, sessions);
             case Request.WriteMetadata write -> isGuardedByLeasedOrKeptLock(write, channels);
             case Request.RemoveLock removal ->
-                removal.onlyIfFree() || removal.fencingToken() != 0 || removal.unusedSinceUtcMillis() != 0;
+                removal.unusedSinceUtcMillis() != 0 || (isGuardedByOwner(removal) && !isFromOperator(command));
             case Request.RemoveChannel removal -> removal.unusedSinceUtcMillis() != 0;
             case Request.SetLock _,
                     Request.AskForLock _,
@@ -150,6 +150,18 @@ public final class Pause {
                     Request.OfJournal _,
                     Lease.Get _ -> false;
         };
+    }
+
+    private static boolean isGuardedByOwner(Request.RemoveLock removal) {
+        return removal.onlyIfFree() || removal.fencingToken() != 0;
+    }
+
+    /**
+     * An operator's guard only protects those who have got the lock since the admin page showed it. After a restore, the operator must be
+     * able to remove the locks that have come back, before anybody can acquire them.
+     */
+    private static boolean isFromOperator(Command.ClientRequest command) {
+        return command.call() != null && command.call().userId().equals(Eviction.OPERATOR);
     }
 
     private static boolean isGuardedByLeasedOrKeptLock(Request.WriteMetadata write, Channels channels) {

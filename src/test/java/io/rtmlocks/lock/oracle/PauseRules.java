@@ -50,7 +50,9 @@ final class PauseRules {
 
     boolean refuses(Request request, ModelSession sender) {
         return isOn()
-                && (beginsGrant(request, sender) || confirmsUnattendedGrant(request) || reliesOnNoOtherOwner(request));
+                && (beginsGrant(request, sender)
+                        || confirmsUnattendedGrant(request)
+                        || reliesOnNoOtherOwner(request, sender));
     }
 
     void refuse() {
@@ -86,8 +88,9 @@ final class PauseRules {
         };
     }
 
-    private static boolean reliesOnNoOtherOwner(Request request) {
+    private static boolean reliesOnNoOtherOwner(Request request, ModelSession sender) {
         return switch (request) {
+            case Request.RemoveLock removal when sender.userId.equals("_admin") -> removal.unusedSinceUtcMillis() != 0;
             case Request.RemoveLock removal ->
                 removal.onlyIfFree() || removal.fencingToken() != 0 || removal.unusedSinceUtcMillis() != 0;
             case Request.RemoveChannel removal -> removal.unusedSinceUtcMillis() != 0;

@@ -220,6 +220,21 @@ class GrantPauseTest {
         bob.callLock("removeLock", "l");
     }
 
+    /** As with the seats that were sold after the backup. The admin page always sends this guard. */
+    @Test
+    void duringThePause_anOperatorRemovesTheLocksThatTheAdminPageHasShown() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        TestClient bob = machines.cluster.login(4, "bob");
+        bob.callLock("setLock", "l");
+
+        JsonObject reply = machines.cluster.resultOf(
+                machines.cluster.startAdminCall(5, "locks/MESSAGE/c/l/remove", JsonObject.of("maxFencingToken", 0)));
+
+        assertThat(reply.getInteger("httpStatus")).as(reply.encode()).isEqualTo(200);
+        bob.callRefused(-14008, bob.lockRequest("removeLock", "l"));
+    }
+
     @Test
     void operatorEndsThePauseAtOneNode_itEndsOnAll() {
         restore(Purpose.REPLACE);
