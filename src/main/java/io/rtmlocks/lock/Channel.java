@@ -16,8 +16,10 @@ import io.rtmlocks.lock.model.StorageEvent;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,8 @@ final class Channel {
      * it.
      */
     final Map<Session, Integer> waitCounts = new HashMap<>();
+
+    private Set<Session> waitingOwners = Collections.emptySet();
 
     long seq;
     long lastToken;
@@ -89,6 +93,23 @@ final class Channel {
     /** Whether a lock of the channel has an owner or a waiter, or is kept. */
     boolean isInUse() {
         return !waitCounts.isEmpty() || locks.values().stream().anyMatch(lock -> !lock.isFree());
+    }
+
+    /**
+     * The sessions that wait in this channel and own a lock, here or elsewhere. Only they can be part of a deadlock, and they are few even
+     * if a lock has thousands of owners and waiters. Their order differs between replicas.
+     */
+    Set<Session> waitingOwners() {
+        return waitingOwners;
+    }
+
+    void recountWaitingOwner(Session session) {
+        if (!session.ownedLocks.isEmpty() && waitCounts.containsKey(session)) {
+            waitingOwners = waitingOwners.isEmpty() ? new HashSet<>() : waitingOwners;
+            waitingOwners.add(session);
+        } else if (waitingOwners.remove(session) && waitingOwners.isEmpty()) {
+            waitingOwners = Collections.emptySet();
+        }
     }
 
     /** A text that changes with every lock event, every write to the storage, and the number of waiting requests. */

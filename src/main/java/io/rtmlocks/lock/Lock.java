@@ -174,7 +174,7 @@ final class Lock implements Deadline.Subject {
      *     depend on it
      */
     List<Grant> waitingGrants() {
-        Set<Session> waiting = channel.waitCounts.keySet();
+        Set<Session> waiting = channel.waitingOwners();
         List<Grant> found = grants.size() <= waiting.size()
                 ? grants.toList()
                 : waiting.stream().map(this::grantOf).collect(Collectors.toCollection(ArrayList::new));
@@ -336,6 +336,7 @@ final class Lock implements Deadline.Subject {
     private void keep(
             Grant grant, LockEvent.Type type, LockEvent.@Nullable Cause cause, String publisher, ApplyContext context) {
         grant.leave(context);
+        queue.onGrantChanged(grant);
         publish(type, grant, publisher, new FormerOwner(grant.session.userId, cause), context);
         ownersChanged(context);
         TakeOver.endMove(this, context);
@@ -411,6 +412,7 @@ final class Lock implements Deadline.Subject {
             context.callEnds().onGrantEnded(grant);
         }
         grants.remove(grant);
+        queue.onGrantChanged(grant);
         channel.totals.held -= isFree() ? 1 : 0;
         markUsed(context);
     }
@@ -486,6 +488,7 @@ final class Lock implements Deadline.Subject {
     void addGrant(Grant grant) {
         channel.totals.held += isFree() ? 1 : 0;
         grants.add(grant);
+        queue.onGrantChanged(grant);
         grant.session.addGrant(grant);
     }
 

@@ -6,9 +6,9 @@ import io.rtmlocks.lock.model.Rejection.Cause;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +96,10 @@ final class Moderation {
 
     /** @return why the user cannot have a seat, null if the user now has one */
     private static @Nullable Rejection grantSeat(String userId, Lock lock, ApplyContext context) {
-        Waiter waiter = lock.queue.firstThat(each -> each.session.userId.equals(userId));
+        Waiter waiter = lock.queue.users(lock).waitsOf(userId).stream()
+                .filter(each -> each.session.online)
+                .findFirst()
+                .orElse(null);
         if (waiter == null) {
             return Rejections.notAcquired(
                     lock, Cause.NOT_WAITING, "'" + userId + "' is offline or is not waiting for this lock");
@@ -108,7 +111,7 @@ final class Moderation {
         return null;
     }
 
-    private static @Nullable Grant seatOf(String userId, Lock lock) {
+    static @Nullable Grant seatOf(String userId, Lock lock) {
         return lock.grants.firstOfUser(userId, Moderation::isSeat);
     }
 
@@ -119,79 +122,49 @@ final class Moderation {
 
     /** Moves all waits of the user, except those that a take-over has put ahead. No wait is moved in front of such a wait. */
     static void move(Lock lock, Request.MoveWaiter request, Session host, ApplyContext context) {
-        String userId = request.userId();
-        List<Waiter> waits = lock.queue.stream()
-                .filter(waiter -> waiter.session.userId.equals(userId))
-                .toList();
         if (!lock.limits.isModerated()) {
             context.reject(host, notModerated(lock));
-        } else if (waits.isEmpty() || seatOf(userId, lock) != null) {
+            return;
+        }
+        String userId = request.userId();
+        WaitingUsers users = lock.queue.users(lock);
+        if (users.positionOf(userId) == 0) {
             context.reject(
                     host,
                     Rejections.notAcquired(
                             lock, Cause.NOT_WAITING, "'" + userId + "' owns this lock or is not waiting for it"));
-        } else {
-            List<Waiter> moved =
-                    waits.stream().filter(waiter -> !waiter.isAhead()).toList();
-            lock.queue.move(moved, firstBehind(request, lock));
-            context.reply(host, new Reply.Moved(lock.channelKey(), lock.name(), positionOf(userId, lock)));
-            lock.queueChanged(context);
+            return;
         }
+        Waiter next = firstBehind(request, users);
+        for (Waiter waiter : users.waitsOf(userId)) {
+            if (!waiter.isAhead()) {
+                lock.queue.move(waiter, next);
+            }
+        }
+        context.reply(host, new Reply.Moved(lock.channelKey(), lock.name(), users.positionOf(userId)));
+        lock.queueChanged(context);
     }
 
     /** @return the earliest wait of the users who will be behind the moved one, null for none */
-    private static @Nullable Waiter firstBehind(Request.MoveWaiter request, Lock lock) {
-        Positions ofOthers = new Positions(lock);
-        Waiter earliest = null;
-        for (Waiter waiter : lock.queue) {
-            boolean isBehind =
-                    !waiter.session.userId.equals(request.userId()) && ofOthers.next(waiter) >= request.position();
-            if (isBehind && (earliest == null || waiter.arrival < earliest.arrival)) {
-                earliest = waiter;
+    private static @Nullable Waiter firstBehind(Request.MoveWaiter request, WaitingUsers users) {
+        int from = users.positionOf(request.userId());
+        List<Waiter> behind = new ArrayList<>();
+        for (long amongOthers = request.position(); amongOthers < users.lastPosition(); amongOthers++) {
+            int position = (int) (amongOthers < from ? amongOthers : amongOthers + 1);
+            List<Waiter> waits = users.waitsOf(users.userAt(position));
+            behind.addAll(waits);
+            // After the take-overs, the queue is in the order of arrival, so no further user has an earlier wait.
+            if (!waits.getFirst().isAhead()) {
+                break;
             }
         }
-        return earliest;
-    }
-
-    private static int positionOf(String userId, Lock lock) {
-        Positions positions = new Positions(lock);
-        for (Waiter waiter : lock.queue) {
-            int position = positions.next(waiter);
-            if (waiter.session.userId.equals(userId)) {
-                return position;
-            }
-        }
-        throw new IllegalArgumentException("not in this queue");
-    }
-
-    /** Numbers the users who wait and have no seat, as their waiters are passed to it in the order of the queue. */
-    private static final class Positions {
-        private final Lock lock;
-
-        /** Only a user with several sessions can occur again. Remembering all users would be most of the cost of a move. */
-        private final Map<String, Integer> byUser = new HashMap<>();
-
-        private int count;
-
-        Positions(Lock lock) {
-            this.lock = lock;
-        }
-
-        /** @return the position of the waiter's user, counting from 1; 0 if the user has a seat */
-        int next(Waiter waiter) {
-            Session session = waiter.session;
-            if (seatOf(session.userId, lock) != null) {
-                return 0;
-            }
-            boolean mayOccurAgain = session.usage.sessions.size() > 1;
-            return mayOccurAgain ? byUser.computeIfAbsent(session.userId, _ -> ++count) : ++count;
-        }
+        return behind.stream().min(Comparator.comparingLong(Waiter::arrival)).orElse(null);
     }
 
     static void drop(Lock lock, Request.DropWaiter request, Session host, ApplyContext context) {
-        List<Waiter> dropped = lock.queue.stream()
-                .filter(waiter -> request.userId().isEmpty() || request.userId().equals(waiter.session.userId))
-                .toList();
+        List<Waiter> dropped = request.userId().isEmpty()
+                ? lock.queue.toList()
+                : lock.queue.users(lock).waitsOf(request.userId());
         Revocation drop = new Revocation(host.userId, request.reason());
         dropped.forEach(waiter -> waiter.drop(lock, drop, context));
         context.reply(host, new Reply.Dropped(lock.channelKey(), lock.name(), dropped.size()));

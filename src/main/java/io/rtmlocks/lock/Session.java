@@ -115,6 +115,9 @@ final class Session implements Deadline.Subject {
     void addGrant(Grant grant) {
         ownedLocks.put(grant.lock, grant);
         usage.locks++;
+        if (ownedLocks.size() == 1) {
+            recountAsWaitingOwner();
+        }
         usage.delegated.count(this, grant.terms, 1);
         charge(StateBytes.of(grant));
     }
@@ -122,8 +125,17 @@ final class Session implements Deadline.Subject {
     void removeGrant(Grant grant) {
         ownedLocks.remove(grant.lock);
         usage.locks--;
+        if (ownedLocks.isEmpty()) {
+            recountAsWaitingOwner();
+        }
         usage.delegated.count(this, grant.terms, -1);
         charge(-StateBytes.of(grant));
+    }
+
+    private void recountAsWaitingOwner() {
+        if (!waiters.isEmpty()) {
+            waiters.values().forEach(waiter -> waiter.lock.channel().recountWaitingOwner(this));
+        }
     }
 
     /** Whether this session stands for one {@link Call} of the HTTP API, rather than for a client that has logged in. */
@@ -178,6 +190,7 @@ final class Session implements Deadline.Subject {
         Channel channel = waiter.lock.channel();
         channel.totals.waiters += waiter.locks.size();
         channel.waitCounts.merge(this, 1, Integer::sum);
+        channel.recountWaitingOwner(this);
         channel.totals.awaited.add(channel);
     }
 
@@ -189,6 +202,7 @@ final class Session implements Deadline.Subject {
         Channel channel = waiter.lock.channel();
         channel.totals.waiters -= waiter.locks.size();
         channel.waitCounts.computeIfPresent(this, (_, count) -> count == 1 ? null : count - 1);
+        channel.recountWaitingOwner(this);
         if (channel.waitCounts.isEmpty()) {
             channel.totals.awaited.remove(channel);
         }

@@ -39,7 +39,7 @@ final class WaitGraph {
 
     private static final WaitGraph EMPTY = new WaitGraph(List.of(), true);
 
-    private static final Comparator<Waiter> ARRIVAL_ORDER = Comparator.comparingLong((Waiter waiter) -> waiter.arrival)
+    private static final Comparator<Waiter> ARRIVAL_ORDER = Comparator.comparingLong(Waiter::arrival)
             .thenComparing(waiter -> waiter.session.id)
             .thenComparingLong(waiter -> waiter.requestId);
 

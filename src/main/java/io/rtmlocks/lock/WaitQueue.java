@@ -4,15 +4,13 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.QueueView;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
-import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,50 +19,95 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitQueue implements Iterable<Waiter> {
 
-    /** While nobody waits, as is the case for nearly every lock, this is the shared empty set, which takes no memory. */
-    private Set<Waiter> waiters = Collections.emptySet();
+    /** Shared by all locks for which nobody waits, as is the case for nearly every lock. It never changes. */
+    private static final Sequence<Waiter> NOBODY = new Sequence<>();
+
+    private Sequence<Waiter> waiters = NOBODY;
+
+    // Few queues have a host, so these two are built when a host's request first needs them. They last until the
+    // queue is empty.
+    private @Nullable WaitingUsers users;
+    private @Nullable ArrivalOrder arrivals;
 
     void add(Waiter waiter) {
-        waiters = waiters.isEmpty() ? new LinkedHashSet<>() : waiters;
-        waiters.add(waiter);
+        putBefore(waiter, null);
     }
 
     /** Inserts or moves the waiter in front of the first other waiter that meets the condition, or to the end if none does. */
-    void putBefore(Waiter waiter, Predicate<Waiter> isLater) {
-        waiters.remove(waiter);
-        List<Waiter> later = waiters.stream().dropWhile(isLater.negate()).toList();
-        later.forEach(waiters::remove);
-        add(waiter);
-        waiters.addAll(later);
+    void putBeforeFirst(Waiter waiter, Predicate<Waiter> isLater) {
+        putBefore(
+                waiter,
+                stream()
+                        .filter(other -> other != waiter && isLater.test(other))
+                        .findFirst()
+                        .orElse(null));
     }
 
-    /**
-     * Moves these waiters in front of another one. A waiter that a take-over has put ahead stays there, but counts at the place to which
-     * it would return. That place is given by its arrival number, so the waiters swap their numbers to match the new order. This is safe
-     * only if they are in no other queue.
-     *
-     * @param next null to move them to the end
-     */
-    void move(List<Waiter> moved, @Nullable Waiter next) {
-        List<Waiter> order = toList();
-        order.sort(Comparator.comparingLong(waiter -> waiter.arrival));
-        long[] arrivals = order.stream().mapToLong(waiter -> waiter.arrival).toArray();
-        order.removeAll(Set.copyOf(moved));
-        order.addAll(next == null ? order.size() : order.indexOf(next), moved);
-
-        SequencedSet<Waiter> queue = (SequencedSet<Waiter>) waiters;
-        for (int place = 0; place < arrivals.length; place++) {
-            Waiter waiter = order.get(place);
-            waiter.arrival = arrivals[place];
-            if (!waiter.isAhead()) {
-                queue.addLast(waiter);
-            }
+    private void putBefore(Waiter waiter, @Nullable Waiter next) {
+        if (waiters.contains(waiter)) {
+            takeOut(waiter);
+        } else if (arrivals != null) {
+            arrivals.add(waiter);
+        }
+        waiters = waiters == NOBODY ? new Sequence<>() : waiters;
+        waiters.addBefore(waiter, next);
+        if (users != null) {
+            users.onAdded(waiter);
         }
     }
 
-    void remove(Waiter waiter) {
+    private void takeOut(Waiter waiter) {
         waiters.remove(waiter);
-        waiters = waiters.isEmpty() ? Collections.emptySet() : waiters;
+        if (users != null) {
+            users.onRemoved(waiter);
+        }
+    }
+
+    /**
+     * Moves a waiter of a moderated lock in front of another one. If a take-over has put the other one ahead, it stays there, but counts at
+     * the place to which it would return.
+     *
+     * @param next null to move the waiter to the end
+     */
+    void move(Waiter waiter, @Nullable Waiter next) {
+        if (arrivals == null) {
+            arrivals = new ArrivalOrder(toList());
+        }
+        arrivals.move(waiter, next);
+        putBefore(waiter, arrivals.nextInPlace(waiter));
+    }
+
+    void remove(Waiter waiter) {
+        takeOut(waiter);
+        if (isEmpty()) {
+            waiters = NOBODY;
+            users = null;
+            arrivals = null;
+        } else if (arrivals != null) {
+            arrivals.remove(waiter);
+        }
+    }
+
+    long arrivalOf(Waiter waiter) {
+        return arrivals == null ? waiter.initialArrival() : arrivals.numberOf(waiter);
+    }
+
+    /** @param lock the lock that this queue belongs to */
+    WaitingUsers users(Lock lock) {
+        if (isEmpty()) {
+            return new WaitingUsers(lock, NOBODY);
+        }
+        if (users == null) {
+            users = new WaitingUsers(lock, waiters);
+        }
+        return users;
+    }
+
+    /** Call this after a grant of the lock has begun, has ended or has become a kept one. */
+    void onGrantChanged(Grant grant) {
+        if (users != null) {
+            users.recount(grant.session.userId);
+        }
     }
 
     int size() {
@@ -72,12 +115,12 @@ final class WaitQueue implements Iterable<Waiter> {
     }
 
     boolean isEmpty() {
-        return waiters.isEmpty();
+        return waiters.size() == 0;
     }
 
     @Nullable
     Waiter firstOnline() {
-        if (waiters.isEmpty()) {
+        if (isEmpty()) {
             return null;
         }
         for (Waiter waiter : waiters) {
@@ -91,7 +134,7 @@ final class WaitQueue implements Iterable<Waiter> {
     /** @return the first online waiter that meets the condition, null for none */
     @Nullable
     Waiter firstThat(Predicate<Waiter> condition) {
-        return waiters.stream()
+        return stream()
                 .filter(waiter -> waiter.session.online && condition.test(waiter))
                 .findFirst()
                 .orElse(null);
@@ -99,14 +142,7 @@ final class WaitQueue implements Iterable<Waiter> {
 
     /** @return the waiter's position, counting from 1 */
     int positionOf(Waiter waiter) {
-        int position = 1;
-        for (Waiter candidate : waiters) {
-            if (candidate == waiter) {
-                return position;
-            }
-            position++;
-        }
-        throw new IllegalArgumentException("not in this queue");
+        return waiters.indexOf(waiter) + 1;
     }
 
     List<LockView.WaiterView> views(int waitersMax, int profilesMax, Predicate<Waiter> isDeadlocked) {
@@ -135,12 +171,12 @@ final class WaitQueue implements Iterable<Waiter> {
     }
 
     Stream<Waiter> stream() {
-        return waiters.stream();
+        return StreamSupport.stream(Spliterators.spliterator(iterator(), size(), Spliterator.ORDERED), false);
     }
 
     /** @return a copy, for loops that remove waiters */
     List<Waiter> toList() {
-        return new ArrayList<>(waiters);
+        return stream().toList();
     }
 
     @Override

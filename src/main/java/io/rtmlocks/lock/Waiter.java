@@ -39,8 +39,8 @@ final class Waiter {
 
     boolean withPosition;
 
-    /** A number that orders the waits of a table by arrival; 0 if an earlier release of the service queued it. */
-    long arrival;
+    /** The {@link #arrival} number with which the wait began or was restored. */
+    private long initialArrival;
 
     // Whether the request that began the wait asked to create the lock, and to take it over.
     private boolean creates;
@@ -109,14 +109,26 @@ final class Waiter {
         session.charge(StateBytes.of(this) - bytesBefore);
     }
 
+    /**
+     * A number that orders the waits of a table by arrival; 0 if an earlier release of the service queued it. It changes when a host
+     * moves waiters, see {@link ArrivalOrder}.
+     */
+    long arrival() {
+        return lock.queue.arrivalOf(this);
+    }
+
+    long initialArrival() {
+        return initialArrival;
+    }
+
     /** @return how the wait began; null if an earlier release of the service queued it */
     Snapshot.@Nullable WaitOrigin origin() {
-        return arrival == 0 ? null : new Snapshot.WaitOrigin(arrival, creates, takesOver);
+        return initialArrival == 0 ? null : new Snapshot.WaitOrigin(arrival(), creates, takesOver);
     }
 
     void setOrigin(Snapshot.@Nullable WaitOrigin origin) {
         if (origin != null) {
-            arrival = origin.arrival();
+            initialArrival = origin.arrival();
             creates = origin.creates();
             takesOver = origin.takesOver();
         }
@@ -124,15 +136,15 @@ final class Waiter {
 
     /** Waits that began under an earlier release have no arrival number, so two of them are compared by their start times. */
     private boolean arrivedAfter(Waiter other) {
-        return (arrival == 0 && other.arrival == 0)
+        return (initialArrival == 0 && other.initialArrival == 0)
                 ? since.monotonicMillis() > other.since.monotonicMillis()
-                : arrival > other.arrival;
+                : arrival() > other.arrival();
     }
 
     /** Puts the wait at the head of its queue, and begins to take the lock over. */
     void promote(Request.TakeOverTerms takeOver, ApplyContext context) {
         isPromoted = !context.replay.hasImplicitGrants();
-        lock.queue.putBefore(this, _ -> true);
+        lock.queue.putBeforeFirst(this, _ -> true);
         reportPosition(lock, 1, context);
         context.settlement().scheduleCycleCheck(lock);
         TakeOver.begin(this, takeOver, context);
@@ -143,7 +155,7 @@ final class Waiter {
         if (isAhead()) {
             endTakeOver(context);
             isPromoted = false;
-            lock.queue.putBefore(this, other -> !other.isAhead() && other.arrivedAfter(this));
+            lock.queue.putBeforeFirst(this, other -> !other.isAhead() && other.arrivedAfter(this));
             reportPosition(lock, lock.queue.positionOf(this), context);
             context.touch(lock);
         }

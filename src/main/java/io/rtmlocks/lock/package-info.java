@@ -23,7 +23,7 @@
  *   <li>What happens at the end of every command? {@link Settlement}
  *   <li>Who waits for whom, and which cycles are resolved or reported as deadlocks? {@link WaitGraph}
  *   <li>How is a lock taken over, or moved to another session of its user? {@link TakeOver}
- *   <li>Who gets a moderated lock, and what can a host do with a queue? {@link Moderation}
+ *   <li>Who gets a moderated lock, and what can a host do with a queue? {@link Moderation}, {@link WaitingUsers}
  *   <li>How is a channel removed, and when does it expire? {@link ChannelRemoval}, {@link ChannelUses}, {@link ExpirySweep}
  *   <li>How is a lock released, revoked, or handed over to a waiter? {@link Releases}
  *   <li>When does a maximum hold time or a lease run out? {@link GrantTimers}

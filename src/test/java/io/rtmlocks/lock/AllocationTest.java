@@ -19,56 +19,73 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A change of one waiter or item creates no object for each of the others. */
+/** A change of one waiter allocates nothing for the others, and a change of one item creates no object for each of the others. */
 class AllocationTest {
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     private static final GrantTerms SHARED = new GrantTerms(true, 0, false, 0, 0, null, false, null, null);
     private static final int CALLS = 100;
+    private static final int MANY = 2_000;
 
     /** Room for a place in a few arrays. */
     private static final int BYTES_PER_OTHER_MAX = 28;
 
-    private final LockTable table = new LockTable(TableLimits.STANDARD);
+    private final LockTable table =
+            new LockTable(ChangedLimits.of(TableLimits.STANDARD, Map.of("waitersPerLockMax", "10000")));
     private final SplittableRandom random = new SplittableRandom(1);
     private int users;
-    private int admitted;
+    private int served;
 
     @BeforeEach
     void createModeratedLock() {
         apply(new Command.VersionRaised(FormatVersion.CURRENT));
         apply(new Command.SessionOnline("host", 1, "host", "g"));
-        request("host", new Request.SetLock(CHANNEL, "l", 0, true, false, 0, 0, 0, false, 1));
+        request("host", new Request.SetLock(CHANNEL, "l", 0, true, false, 0, 10_000, 0, false, 1));
     }
 
     @Test
     void moveWaiter() {
-        Runnable move = () -> {
-            int position = 1 + random.nextInt(users);
-            assertThat(replyTo(new Request.MoveWaiter(CHANNEL, "l", "u" + random.nextInt(users), position)))
+        assertSameAmongFewAndMany(() -> {
+            int position = 1 + random.nextInt(users - served);
+            String userId = "u" + random.nextInt(served, users);
+            assertThat(replyTo(new Request.MoveWaiter(CHANNEL, "l", userId, position)))
                     .isEqualTo(new Reply.Moved(CHANNEL, "l", position));
-        };
-        addWaiters(100);
-        long amongFew = bytesPerCall(move);
-        addWaiters(900);
-
-        assertThat((bytesPerCall(move) - amongFew) / 900).isLessThan(BYTES_PER_OTHER_MAX);
+        });
     }
 
     @Test
     void admitWaiter() {
-        request("host", new Request.SetLock(CHANNEL, "l", 0, false, true, 0, 1_000, 0, false, 1));
-        Runnable admit = () -> assertThat(replyTo(new Request.AdmitWaiter(CHANNEL, "l", "u" + admitted++)))
-                .isInstanceOf(Reply.Admitted.class);
-        addWaiters(2 * CALLS);
-        long amongFew = bytesPerCall(admit);
-        addWaiters(900);
+        assertSameAmongFewAndMany(this::admitNext);
+    }
 
-        assertThat((bytesPerCall(admit) - amongFew) / 900).isLessThan(BYTES_PER_OTHER_MAX);
+    private void admitNext() {
+        assertThat(replyTo(new Request.AdmitWaiter(CHANNEL, "l", "u" + served++)))
+                .isInstanceOf(Reply.Admitted.class);
+    }
+
+    @Test
+    void dropWaiter() {
+        assertSameAmongFewAndMany(() -> assertThat(replyTo(new Request.DropWaiter(CHANNEL, "l", "u" + served++, "")))
+                .isEqualTo(new Reply.Dropped(CHANNEL, "l", 1)));
+    }
+
+    /** The lock has as many owners as waiters. Even an array of either would take four bytes for each. */
+    private void assertSameAmongFewAndMany(Runnable call) {
+        addOwnersAndWaiters(3 * CALLS);
+        long amongFew = bytesPerCall(call);
+        addOwnersAndWaiters(MANY);
+
+        assertThat(bytesPerCall(call) - amongFew).isLessThan(MANY);
+    }
+
+    private void addOwnersAndWaiters(int count) {
+        addWaiters(2 * count);
+        IntStream.range(0, count).forEach(_ -> admitNext());
     }
 
     @Test
