@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node.admin;
 
+import static io.rtmlocks.node.admin.JsonFields.json;
+
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.lock.OperatorView;
 import io.rtmlocks.lock.OperatorView.ListQuery;
@@ -22,9 +24,7 @@ import io.rtmlocks.shard.LockHistory;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.shard.UnknownOutcomeException;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -287,14 +287,6 @@ final class NodeQueryHandler {
                 .recover(failure -> failure instanceof UnknownOutcomeException
                         ? Future.succeededFuture(JsonObject.of("status", 504, "error", failure.getMessage()))
                         : Future.failedFuture(failure));
-    }
-
-    static JsonObject json(Described value) {
-        return new JsonObject(FrameWriter.event(value));
-    }
-
-    private static JsonArray json(List<? extends Described> values) {
-        return new JsonArray(values.stream().map(NodeQueryHandler::json).toList());
     }
 
     private static JsonObject resultOf(Reply reply) {

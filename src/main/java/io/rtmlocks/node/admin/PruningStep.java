@@ -48,7 +48,7 @@ final class PruningStep {
     Future<JsonObject> find() {
         return walk(step -> {
             List<JsonObject> entries =
-                    step.entries().stream().map(NodeQueryHandler::json).toList();
+                    step.entries().stream().map(JsonFields::json).toList();
             return Future.succeededFuture(resultOf(step).put("entries", entries));
         });
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node.admin;
 
-import static io.rtmlocks.node.admin.NodeQueryHandler.json;
+import static io.rtmlocks.node.admin.JsonFields.json;
 
 import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.auth.SignOut.SeenTokens;
@@ -97,7 +97,7 @@ final class Users {
             List<JsonObject> latest = blocks.stream()
                     .sorted(Comparator.comparingLong(UserBlock::stampMillis).reversed())
                     .limit(limit)
-                    .map(NodeQueryHandler::json)
+                    .map(JsonFields::json)
                     .toList();
             return gaps.result().addTo(JsonObject.of("blocks", latest, "total", blocks.size()));
         });
