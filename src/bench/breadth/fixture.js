@@ -11,6 +11,13 @@ import { createInputs, times } from "./inputs.js";
 
 /** @typedef {Awaited<ReturnType<typeof createFixture>>} Fixture */
 
+/**
+ * With the default ttl, a client that has waited for over two seconds confirms its grant with `getLock`. Only the slower batches would
+ * include that work, so the crowd has a long ttl, and the scenario "shared getLock" measures it.
+ */
+const CROWD_TTL = 300;
+const LOGINS_AT_ONCE = 50;
+
 /** @param {string} url @param {string} seed */
 export async function createFixture(url, seed) {
   const inputs = createInputs(seed);
@@ -58,12 +65,30 @@ export async function createFixture(url, seed) {
     while ((await rtm.lock.getLock({ channel, only: lockName })).locks[0].waiters < count) await sleep(20);
   }
 
+  /** @param {number} count */
+  async function sessions(count) {
+    while (crowd.length < count) {
+      const logins = times(Math.min(LOGINS_AT_ONCE, count - crowd.length), () => logIn(url, inputs.name()));
+      crowd.push(...(await Promise.all(logins)));
+    }
+    return crowd.slice(0, count);
+  }
+
+  /** @param {number} count of its owners */
+  async function sharedLock(count) {
+    const [lock] = names(1);
+    await rtm.lock.setLock({ ...lock, ttl: CROWD_TTL });
+    const owners = await sessions(count);
+    await Promise.all(owners.map((client) => client.lock.acquireLock({ ...lock, mode: "shared" })));
+    const [{ owner }] = (await rtm.lock.getLock({ channel: lock.channel })).locks;
+    return { lock, firstOwner: owner };
+  }
+
   /** A moderated lock with a seat for each of its waiters. @param {number} count */
   async function queue(count) {
     const [lock] = names(1);
-    await rtm.lock.setLock({ ...lock, moderated: true, maxHolders: count });
-    while (crowd.length < count) crowd.push(await logIn(url, inputs.name()));
-    const waiters = crowd.slice(0, count);
+    await rtm.lock.setLock({ ...lock, ttl: CROWD_TTL, moderated: true, maxHolders: count });
+    const waiters = await sessions(count);
     // Most waits end with a drop or with the removal of the channel.
     for (const waiter of waiters) waiter.lock.acquireLock({ ...lock, mode: "shared", retry: true }).catch(() => {});
     await awaitWaiters(lock, count);
@@ -81,5 +106,5 @@ export async function createFixture(url, seed) {
     await Promise.all(channels.splice(0).map((name) => rtm.removeChannel(name)));
   }
 
-  return { inputs, rtm, names, freeLocks, heldLocks, storage, queue, awaitWaiters, census, clear };
+  return { inputs, rtm, names, freeLocks, heldLocks, storage, sharedLock, queue, awaitWaiters, census, clear };
 }

@@ -68,9 +68,7 @@ async function measureBatch(client, trigger) {
   const heapBytes = await client.ask({ step: "heap" });
   if (trigger) await client.ask({ step: "start" });
   await trigger?.isReady?.();
-  const beforeReading = await node.allocatedBytes();
-  const allocatedBytes = await node.allocatedBytes();
-  const costOfReading = allocatedBytes - beforeReading;
+  const allocationMeter = await node.startAllocationMeter();
   const [clientClock, nodeClock] = [startCpuClock(client.pid), startCpuClock(node.pid)];
   const [wireBytes, startMs] = [client.bytes(), performance.now()];
 
@@ -81,7 +79,7 @@ async function measureBatch(client, trigger) {
     wireKb: (client.bytes() - wireBytes) / 1000,
     nodeMs: nodeClock(),
     clientMs: clientClock(),
-    allocatedKb: ((await node.allocatedBytes()) - allocatedBytes - costOfReading) / 1000,
+    allocatedKb: (await allocationMeter()) / 1000,
     keptKb: ((await client.ask({ step: "heap" })) - heapBytes) / 1000,
   };
 }
@@ -99,7 +97,7 @@ async function runTrial(scenario, client, size) {
 
   /** @param {Calls} calls @param {Trigger} [trigger] */
   async function measure(calls, trigger) {
-    await client.ask({ step: "load", operation: scenario.operation, calls });
+    await client.ask({ step: "load", operation: scenario.operation, calls, callsAtOnce: scenario.callsAtOnce });
     reading = await measureBatch(client, trigger);
     const results = await client.ask({ step: "results" });
     assert.equal(results.length, calls.length);

@@ -11,6 +11,8 @@ import { start } from "./processes.js";
 /** The serial collector and small allocation buffers make a JVM's figures of memory exact to a few kilobytes. */
 export const JAVA = ["java", "-Xms1g", "-Xmx1g", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0", "-XX:TLABSize=16k", "-XX:-ResizeTLAB"];
 const ALLOCATION = /^(?:jvm_gc_memory_allocated_bytes_total|jvm_memory_used_bytes\{.*Eden).* (\S+)$/gm;
+/** Far more than the node allocates for one reading, and far less than a collection frees. */
+const READING_BYTES_MAX = 100e6;
 
 /**
  * Pruning takes what has been unused for a second. For a channel, the node adds a margin for reads that it has not recorded: ten minutes,
@@ -50,6 +52,23 @@ export async function startNode(jar) {
     return [...metrics.matchAll(ALLOCATION)].reduce((sum, match) => sum + Number(match[1]), 0);
   }
 
+  /**
+   * Reads the allocated bytes twice in a row. The node counts what a garbage collection has freed only a moment later, so a pair of
+   * readings that a collection has disturbed is repeated.
+   */
+  async function steadyReadings() {
+    for (;;) {
+      const [first, second] = [await allocatedBytes(), await allocatedBytes()];
+      if (second > first && second - first < READING_BYTES_MAX) return { first, second };
+    }
+  }
+
+  /** Returns a function that gives the bytes that the node has allocated since this call, without those for the readings. */
+  async function startAllocationMeter() {
+    const { first, second } = await steadyReadings();
+    return async () => (await steadyReadings()).first - second - (second - first);
+  }
+
   /** Opens addresses for one client, and counts the bytes that pass them in both directions. */
   async function openRelay() {
     let bytes = 0;
@@ -71,5 +90,5 @@ export async function startNode(jar) {
 
   // The first reading loads classes, and so allocates more than the later ones.
   await allocatedBytes();
-  return { pid, socketUrl: `ws://127.0.0.1:${port}/rtm`, allocatedBytes, openRelay };
+  return { pid, socketUrl: `ws://127.0.0.1:${port}/rtm`, startAllocationMeter, openRelay };
 }

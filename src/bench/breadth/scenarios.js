@@ -26,6 +26,7 @@ import { PRUNABLE } from "./node.js";
  * @property {string} name
  * @property {string} operation
  * @property {string} [needs] a further operation that the client must have
+ * @property {number} [callsAtOnce] at most
  * @property {number} size the usual one
  * @property {string} unit what the size counts
  * @property {(trial: Trial) => Promise<number>} run resolves to the amount of work: the calls, or the entries that they return or remove
@@ -35,6 +36,9 @@ const READS = 20;
 const SMALL_CALLS = 200;
 const LOCKS_PER_CHANNEL = 10;
 const DEFAULT_TTL = 10;
+const LISTED_OWNERS_MAX = 100;
+/** A client sends a host's changes of one lock one after the other, and the timeout of a call includes the wait for its turn. */
+const HOST_CALLS_AT_ONCE = 20;
 const EVERYTHING = [{ match: "*" }];
 
 /** @param {unknown[]} results @param {unknown} expected */
@@ -215,7 +219,17 @@ export const SCENARIOS = [
       const [{ channel, lockName }] = await trial.fixture.queue(trial.size);
       return readAll(trial, { channel, lockName });
     },
-  }),
+  }).map((scenario) => ({ ...scenario, callsAtOnce: HOST_CALLS_AT_ONCE })),
+  {
+    name: "shared getLock",
+    operation: "getLock",
+    size: 50,
+    unit: "owners",
+    async run({ fixture, size, some, measure }) {
+      const { lock, firstOwner } = await fixture.sharedLock(size);
+      return Math.min(size, LISTED_OWNERS_MAX) * assertAll(await measure(some(times(SMALL_CALLS, () => lock))), firstOwner);
+    },
+  },
   {
     name: "hand-over",
     operation: "withLock",

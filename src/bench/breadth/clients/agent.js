@@ -9,7 +9,7 @@
  * @typedef {{ channel: string, lockName: string, userId: string, key: string, value: string, position: number, match: string }} Call
  * @typedef {Record<string, (call: Call) => Promise<unknown>>} Operations each resolves to the value that its scenario checks
  * @typedef {{ step: "operations" | "heap" | "start" | "finish" | "results" }
- *   | { step: "load", operation: string, calls: Partial<Call>[] }} Step
+ *   | { step: "load", operation: string, calls: Partial<Call>[], callsAtOnce?: number }} Step
  */
 
 /**
@@ -19,7 +19,8 @@
  * @param {number} [callsAtOnce]
  */
 export async function serve(controlUrl, operations, usedHeapBytes, callsAtOnce = Infinity) {
-  let batch = { operation: "", calls: /** @type {Partial<Call>[]} */ ([]) };
+  /** @type {Step & { step: "load" }} */
+  let batch = { step: "load", operation: "", calls: [] };
   /** @type {Promise<unknown[]> | undefined} */
   let running;
 
@@ -31,7 +32,7 @@ export async function serve(controlUrl, operations, usedHeapBytes, callsAtOnce =
     async function work() {
       for (const [index, call] of remaining) results[index] = await operations[operation](/** @type {Call} */ (call));
     }
-    await Promise.all(Array.from({ length: Math.min(callsAtOnce, calls.length) }, work));
+    await Promise.all(Array.from({ length: Math.min(callsAtOnce, batch.callsAtOnce ?? Infinity, calls.length) }, work));
     return results;
   }
 

@@ -27,15 +27,16 @@ public final class BreadthClient {
     }
 
     private final Map<String, Operation> operations;
-    private final int callsAtOnce;
+    private final int callsAtOnceMax;
 
     private String operation = "";
     private List<Frame> calls = List.of();
+    private int callsAtOnce;
     private final List<CompletableFuture<?>> running = new ArrayList<>();
 
-    private BreadthClient(Map<String, Operation> operations, int callsAtOnce) {
+    private BreadthClient(Map<String, Operation> operations, int callsAtOnceMax) {
         this.operations = operations;
-        this.callsAtOnce = callsAtOnce;
+        this.callsAtOnceMax = callsAtOnceMax;
     }
 
     /** @param arguments the URL of the benchmark, and that of the node's WebSocket or HTTP API */
@@ -64,7 +65,7 @@ public final class BreadthClient {
         return switch (order.getString("step")) {
             case "operations" -> List.copyOf(operations.keySet());
             case "heap" -> liveHeapBytes();
-            case "load" -> load(order.getString("operation"), order.getJsonArray("calls"));
+            case "load" -> load(order);
             case "start" -> start();
             case "finish" -> {
                 start();
@@ -81,8 +82,10 @@ public final class BreadthClient {
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
     }
 
-    private int load(String name, JsonArray batch) {
-        operation = name;
+    private int load(JsonObject order) {
+        operation = order.getString("operation");
+        callsAtOnce = Math.min(callsAtOnceMax, order.getInteger("callsAtOnce", Integer.MAX_VALUE));
+        JsonArray batch = order.getJsonArray("calls");
         calls = IntStream.range(0, batch.size())
                 .mapToObj(i -> new Frame(batch.getJsonObject(i).getMap()))
                 .toList();
