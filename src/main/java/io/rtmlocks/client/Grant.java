@@ -43,6 +43,9 @@ public final class Grant implements AutoCloseable {
     /** Kept apart from the validity, which may have run out before the service could report this. */
     private volatile @Nullable LocksException removal;
 
+    /** How often {@link #removeLossListeners} was called. A listener is active while this is the same as when it was added. */
+    private final AtomicInteger listenerRemovals = new AtomicInteger();
+
     Grant(SessionLocks locks, LockTurns turns, Validity validity, AcquireOptions options, Callbacks callbacks) {
         this.locks = locks;
         this.turns = turns;
@@ -145,12 +148,22 @@ public final class Grant implements AutoCloseable {
      * your work may still be running. Until you close the grant, other calls for the lock wait, including those of this client.
      */
     public void onLost(Consumer<String> listener) {
-        validity.onLost(cause -> callbacks.callListenerAtOnce(() -> listener.accept(cause)));
+        int removals = listenerRemovals.get();
+        validity.onLost(cause -> {
+            if (removals == listenerRemovals.get()) {
+                callbacks.callListenerAtOnce(() -> listener.accept(cause));
+            }
+        });
     }
 
     /** Like {@link #onLost}, but the listener receives the cause as an enum. */
     public void whenLost(Consumer<EndCause> listener) {
         onLost(cause -> listener.accept(EndCause.of(cause)));
+    }
+
+    /** Removes the listeners of {@link #onLost} and {@link #whenLost}, for a grant that you keep after its work has ended. */
+    public void removeLossListeners() {
+        listenerRemovals.incrementAndGet();
     }
 
     /** Returns who revoked the lock and why. The result is empty unless {@link #onLost} has reported {@code REVOKED}. */

@@ -296,6 +296,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         }
 
         void end() {
+            // The grant may stay open for the rest of lockAtLeastFor, while the thread runs other tasks.
+            grant.removeLossListeners();
             tasksOfThread.remove(this);
             // Check the current thread's list, because unlock may be called on another thread, which has its own tasks.
             if (TASKS.get() == null || TASKS.get().isEmpty()) {

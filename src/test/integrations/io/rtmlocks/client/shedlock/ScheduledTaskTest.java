@@ -405,6 +405,22 @@ class ScheduledTaskTest {
         assertThat(RtmLockProvider.grant()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void finishedTask_isNotToldOfALoss(boolean isClosed) {
+        SimpleLock lock = firstProvider.lock(hourly(Duration.ofSeconds(30))).orElseThrow();
+        CompletableFuture<String> loss = new CompletableFuture<>();
+        RtmLockProvider.grant().orElseThrow().onLost(loss::complete);
+        lock.unlock();
+
+        if (isClosed) {
+            first.close();
+        }
+        advance(Duration.ofSeconds(32));
+
+        assertThat(loss).isNotDone();
+    }
+
     @Test
     void runningTask_keepsItsLock_whenAnotherThreadClosesTheClient() {
         LockConfiguration task = task("t", Duration.ofMinutes(1));
