@@ -104,7 +104,7 @@ import picocli.CommandLine.Parameters;
             "- Ctrl-C, SIGINT, SIGHUP and SIGCONT reach all processes of the command, which keeps the lock"
                     + " until it exits.",
             "- SIGUSR1, SIGUSR2, SIGALRM, SIGVTALRM, SIGPROF, SIGXCPU, SIGABRT, SIGIO, SIGPWR, SIGWINCH and"
-                    + " SIGURG reach the command, but not its children.",
+                    + " SIGURG reach the command, but not its children. With Flight Recorder, exec ignores SIGUSR2.",
             "- Ctrl-Z, SIGTSTP, SIGTTIN and SIGTTOU: if the signal suspends the command, exec also suspends"
                     + " the command's other processes and itself. They are killed if the lock expires in the meantime.",
             "- SIGKILL and real-time signals kill exec, and the watchdog terminates the command.",

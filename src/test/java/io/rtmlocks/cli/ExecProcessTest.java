@@ -165,6 +165,16 @@ class ExecProcessTest {
         bob.awaitLock("busy", view -> view.getInteger("waiters") == 0);
     }
 
+    /** The recorder's own signals come at random, so the command sends one. */
+    @Test
+    void signalOfFlightRecorder_endsNeitherExecNorTheCommand() throws Exception {
+        List<String> command = new ArrayList<>(exec("c/l"));
+        command.add(1, "-XX:StartFlightRecording=settings=profile,filename=" + directory.resolve("exec.jfr"));
+        command.addAll(List.of("sh", "-c", "kill -USR2 $PPID; sleep 1; exit 5"));
+
+        assertThat(start(new ProcessBuilder(command)).waitFor()).isEqualTo(5);
+    }
+
     @Test
     void ctrlCDuringTheWait_endsItAndTheScriptAroundIt() throws Exception {
         TestClient bob = ownerOfBusyLock();

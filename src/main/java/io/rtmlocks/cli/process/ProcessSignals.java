@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import jdk.jfr.FlightRecorder;
 
 /** Catches the signals that other processes send to this one, and sends signals to other processes. */
 public final class ProcessSignals {
@@ -98,6 +99,9 @@ public final class ProcessSignals {
                 .map(kind -> setHandler(
                         kind,
                         type -> proxy(type, () -> {
+                            if (kind == Kind.USR2 && hasFlightRecorder()) {
+                                return;
+                            }
                             boolean hasKey = kind == Kind.INT || kind == Kind.TSTP;
                             listener.accept(new Received(kind, hasKey && isInForeground()));
                         })))
@@ -107,6 +111,11 @@ public final class ProcessSignals {
                 handler.close();
             }
         };
+    }
+
+    /** Flight Recorder sends SIGUSR2 to the threads that it samples, and Java does not tell a handler who has sent a signal. */
+    private static boolean hasFlightRecorder() {
+        return ModuleLayer.boot().findModule("jdk.jfr").isPresent() && FlightRecorder.isInitialized();
     }
 
     /** From now on, SIGHUP runs the action instead of ending the process. */
