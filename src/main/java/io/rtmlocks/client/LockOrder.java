@@ -73,10 +73,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A refusal can be lost with the connection. The overtaking then shows in the replies to the resent requests: the later one has the
  * older timestamp, because it comes from the shard's cache.
  *
- * <p>A removal can overtake a waiting acquire in this way. The acquire's retry then waits for the reply to the removal. If the lock has
- * been removed, {@link SessionLocks#start} ends the acquire's call. A retry that is still needed, to learn the outcome of an earlier
- * attempt, no longer asks to create the lock. A removal with {@code onlyIfFree} must not cost the client a lock, so it does not overtake:
- * it waits for a ping behind the acquire, because a node refuses a request before it answers a later ping.
+ * <p>A removal can overtake a waiting acquire in this way. The acquire's retry then waits for the reply to the removal. So does an acquire
+ * that is resent after a reconnect, because its refusal may have been lost. If the lock has been removed, {@link SessionLocks#start} ends
+ * the acquire's call. A retry that is still needed, to learn the outcome of an earlier attempt, no longer asks to create the lock. A
+ * removal with {@code onlyIfFree} must not cost the client a lock, so it does not overtake: it waits for a ping behind the acquire, because
+ * a node refuses a request before it answers a later ping.
  *
  * <h2>Storage</h2>
  *
@@ -168,6 +169,9 @@ final class LockOrder {
         /** For a release: the channel's removal that had not been sent when the release was made, and so ends its grant if it succeeds. */
         private @Nullable Request unsentRemoval;
 
+        /** For a removal: whether an attempt that may have taken effect was on its way when a connection ended. */
+        private boolean isReplyLost;
+
         private boolean needsPing;
         private boolean endedWithoutEffect;
         private boolean isPostponed;
@@ -190,6 +194,9 @@ final class LockOrder {
                 return earlier.isPostponed
                         && earlier.request.purpose() == Purpose.KEEPS_LOCK
                         && !earlier.request.isInFlight();
+            }
+            if (isReplyLost && earlier.request.mayBeQueued()) {
+                return false;
             }
             boolean isOneACommit = request.commitsToStorage() != earlier.request.commitsToStorage();
             if (isOneACommit && request.writesKeyOf(earlier.request)) {
@@ -427,7 +434,7 @@ final class LockOrder {
                     .forEach(this::pingBehind);
         }
         awaitedStorageCall(place).ifPresent(awaited::add);
-        if (place.isAcquire() && place.wasRefused) {
+        if (place.isAcquire() && (place.wasRefused || request.wasSent())) {
             awaited.addAll(removalsThatOvertook(place));
         }
         place.awaited.clear();
@@ -438,27 +445,38 @@ final class LockOrder {
         return place.isHeldBack;
     }
 
-    /** The later removals of this acquire's locks that are on their way. */
+    /** The later removals of this acquire's locks that are on their way, or whose reply was lost. */
     private List<Place> removalsThatOvertook(Place acquire) {
         return Stream.concat(
                         acquire.locks.stream().map(lock -> queue(lock, Kind.FREEING)),
                         Stream.of(queue(acquire.channel, Kind.REMOVALS)))
                 .flatMap(queue -> queue.tailSet(acquire, false).stream())
-                .filter(later -> later.request.removesLocks() && later.request.isInFlight())
+                .filter(later -> later.isReplyLost || (later.request.removesLocks() && later.request.isInFlight()))
                 .toList();
     }
 
     /** Keeps the earlier acquires from bringing back the locks that this request has removed. */
     void onRemoved(Request removal) {
         Place place = places.get(removal);
-        if (place == null) {
-            return;
+        if (place != null) {
+            acquiresBefore(place).forEach(acquire -> acquire.request.stopCreating());
         }
-        List<LockRef> subjects = removal.removesChannel() ? List.of(place.channel) : place.locks;
-        subjects.stream()
-                .flatMap(subject -> queue(subject, Kind.ALL).headSet(place, false).stream())
-                .filter(Place::isAcquire)
-                .forEach(acquire -> acquire.request.stopCreating());
+    }
+
+    /** The connection has ended while this request was on its way. A removal may have overtaken an acquire, so it is resent first. */
+    void onReplyLost(Request request) {
+        Place place = places.get(request);
+        if (place != null && request.removesLocks() && !request.removesOnlyIfFree()) {
+            place.isReplyLost = true;
+            acquiresBefore(place).forEach(place.overtaken::add);
+        }
+    }
+
+    private Stream<Place> acquiresBefore(Place removal) {
+        List<LockRef> subjects = removal.request.removesChannel() ? List.of(removal.channel) : removal.locks;
+        return subjects.stream()
+                .flatMap(subject -> queue(subject, Kind.ALL).headSet(removal, false).stream())
+                .filter(Place::isAcquire);
     }
 
     /** The queues that have all the requests for which this one may have to wait. */
@@ -574,6 +592,7 @@ final class LockOrder {
         }
         if (!request.wasSent()) {
             place.overtaken.clear();
+            place.isReplyLost = false;
         }
         queue(place.channel, Kind.SENT).tailSet(place, false).stream()
                 .filter(later -> later.request.wasSent() && later.dependsOn(place))

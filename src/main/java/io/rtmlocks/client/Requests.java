@@ -598,6 +598,9 @@ final class Requests {
     void onDisconnected(String reason) {
         outage = reason;
         for (Request request : pending) {
+            if (request.isInFlight) {
+                order.onReplyLost(request);
+            }
             request.isInFlight = false;
             request.unavailableReplies = 0;
         }

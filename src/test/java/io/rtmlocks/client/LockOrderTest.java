@@ -171,6 +171,47 @@ class LockOrderTest {
         node.expect("removeLock");
     }
 
+    /** The client cannot tell whether the acquire was refused, and the removal has taken effect. */
+    @ParameterizedTest
+    @CsvSource({"removeLock, false", "removeLock, true", "removeChannel, false"})
+    void acquire_waitsForARemovalWhoseReplyWasLost_andNoLongerCreatesTheLock(String operation, boolean isRefusalSeen) {
+        node.abilities.put("guardsRemovals", true);
+        resume();
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request(operation, operation.equals("removeChannel") ? Map.of("channel", "c") : LOCK);
+        JsonObject acquire = node.expect("acquireLock");
+        node.expect(operation);
+        if (isRefusalSeen) {
+            node.refuse(acquire, -14002);
+        }
+        resume();
+
+        node.refuse(node.expect(operation), -10021);
+        node.loop.advance(2_000);
+        JsonObject removal = node.expect(operation);
+        node.expectNothing();
+        node.reply(removal, Map.of());
+
+        node.expect("cancelAcquire");
+        assertThat(node.expect("acquireLock").getMap()).doesNotContainKey("create");
+        assertThat(grant).isCompletedExceptionally();
+    }
+
+    @Test
+    void removal_thatWasResentBeforeAnAcquire_andFailed_isRepeatedAfterIt() {
+        client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        CompletableFuture<Frame> removed = client.request("removeLock", LOCK);
+        node.expect("acquireLock");
+        node.expect("removeLock");
+        resume();
+
+        node.refuse(node.expect("removeLock"), -14008);
+
+        assertThat(node.expect("acquireLock").getBoolean("create")).isTrue();
+        node.reply(node.expect("removeLock"), Map.of());
+        assertThat(removed).isCompleted();
+    }
+
     @Test
     void callThatWaitsInsideTheClient_doesNotBringARemovedLockBack() {
         node.acquire(client, 7, 300);
