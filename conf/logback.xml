@@ -33,6 +33,9 @@
   <logger name="io.vertx.spi.cluster.hazelcast" level="ERROR"/>
   <logger name="io.microraft" level="ERROR"/>
 
+  <!-- This one reports an error if a transfer of leadership has ended before its next step, as when all nodes stop together. -->
+  <logger name="io.microraft.impl.task.TransferLeadershipTask" level="OFF"/>
+
   <root level="WARN">
     <appender-ref ref="CONSOLE"/>
   </root>
