@@ -1416,10 +1416,13 @@ export interface HandleOptions<Value = any>
    */
   autosave?: boolean;
   /**
-   * Whether the handle takes the fields that your backend sets during a save into `value`; `lockHandle` describes that. With false, it
-   * never does. By default, it takes them from a `save` that returns `{ value, version }` in the form that `load` returns, and from
-   * `documentAt`. It calls your own `load` for them once the response to a save has had a changed record in its body. With true, it calls
-   * `load` after each save whose result lacks the record. That `load` must not write to the editor.
+   * Whether the handle takes the fields that your backend sets during a save into `value`; `lockHandle` describes that. By default, it
+   * takes them from a `save` that returns `{ value, version }` in the form that `load` returns, and from `documentAt`. It calls your own
+   * `load` for them once the response to a save has had a changed record in its body. With true, it calls `load` after each save whose
+   * result lacks the record. That `load` must not write to the editor.
+   *
+   * With false, it merges nothing, not even the ID of a new row, without which the next save would insert that row again. If the stored
+   * record shows such an ID, `error` has the cause `NOT_MERGED`, the handle loads again, and the edits made since that save become a draft.
    */
   mergeResponse?: boolean;
   /**

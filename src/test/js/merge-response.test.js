@@ -220,6 +220,69 @@ for (const mergeResponse of [undefined, false]) {
   });
 }
 
+/** Each has the loaded rows, the user's, the stored ones, and whether one of hers has got an ID. */
+const WITHOUT_MERGING = {
+  newRow: [[], [row("a")], [row("a", 1)], true],
+  temporaryId: [[], [row("a", "tmp")], [row("a", 1)], true],
+  otherIdName: [[], [row("a")], [{ name: "a", lineId: 1 }], true],
+  copiedRow: [[row("a", 1)], [row("a", 1), row("a", 1)], [row("a", 1), row("a", 2)], true],
+  replacedRow: [[row("a", 1)], [row("b")], [row("b", 2)], true],
+  rewrittenRows: [[], [row("a"), row("b")], [row("A", 1), row("B", 2)], true],
+  nestedRow: [[{ id: 1, parts: [] }], [{ id: 1, parts: [row("a")] }], [{ id: 1, parts: [row("a", 2)] }], true],
+  editedRow: [[row("a", 1)], [row("b", 1)], [row("b", 1, { at: 1 })], false],
+  renumberedRow: [[row("a", 1)], [row("a", 1, { n: 1 })], [row("a", 2, { n: 1 })], false],
+  rowOfTheBackend: [[row("a", 1)], [row("b", 1)], [row("b", 1), row("fee", 2)], false],
+  newRowWithItsOwnId: [[], [row("a", "7")], [row("a", 7, { authorId: 3 }), row("fee", 2)], false],
+  newRowThatGetsNoId: [[], [row("a")], [row("a", undefined, { at: 1 })], false],
+};
+
+for (const [name, [loaded, rows, stored, gainsId]] of Object.entries(WITHOUT_MERGING)) {
+  story(`withoutMerging_onlyTheIdOfANewRowIsReported: ${name}`, async ({ advance, backend, open }) => {
+    Object.assign(backend, { value: { rows: loaded }, normalize: () => ({ rows: stored }) });
+    const handle = await open({ mergeResponse: false });
+    change(handle, { rows });
+    await advance(10_000);
+    const { value, error } = handle.state;
+    assert.deepEqual([value.rows, error?.detail.cause], gainsId ? [stored, "NOT_MERGED"] : [rows, undefined]);
+  });
+}
+
+/** The ways in which the stored record can reach the handle. Each returns the options for it. */
+const RECORD_SOURCES = {
+  documentAt: () => ({}),
+  ownValue: (backend) => ({ save: (_, { value }) => ({ value: backend.write(value).value, version: backend.version }) }),
+  responseWithoutVersions: (backend) => ({
+    load: () => ({ value: backend.value }),
+    save: (_, { value }) => Response.json(backend.write(value).value),
+  }),
+  loadAfterALostAnswer: (backend) => ({
+    load: () => ({ value: backend.value, version: backend.version, saveId: backend.saveId }),
+    save(_, { value, version, saveId }) {
+      if (version !== backend.version) return "conflict";
+      Object.assign(backend.write(value), { saveId });
+      if (version === 1) throw new Error("no answer");
+      return backend.version;
+    },
+  }),
+};
+
+for (const [name, optionsOf] of Object.entries(RECORD_SOURCES)) {
+  story(`withoutMerging_aNewRowIsInsertedOnce: ${name}`, async ({ advance, backend, open }) => {
+    let ids = 0;
+    backend.value = { title: "", rows: [] };
+    backend.normalize = (value) => ({ ...value, rows: value.rows.map((each) => ({ ...each, id: each.id ?? ++ids })) });
+    const handle = await open({ mergeResponse: false, ...optionsOf(backend) });
+    change(handle, { rows: [row("a")] });
+    await advance(10_000);
+    assert.equal(handle.state.error?.detail.cause, "NOT_MERGED");
+    assert.match(handle.state.error.reason, /mergeResponse/);
+
+    change(handle, { title: "list" });
+    await advance(10_000);
+    assert.deepEqual([backend.value, handle.state.error], [{ title: "list", rows: [row("a", 1)] }, undefined]);
+  });
+}
+
 const inCents = (record) => ({ ...record, price: record.price * 100 });
 
 /** The ways in which a `save` can convert euros to cents. */
