@@ -65,11 +65,11 @@
     <test.jvm.cores>-1</test.jvm.cores>
     <!-- Options that only Linux has. -->
     <test.jvm.linux/>
-    <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
-    <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
+    <!-- As in the program: the access of its manifest for Netty and Hazelcast, and the cheap in-memory key stores of NodeProcess. -->
+    <test.jvm.program>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.program>
     <test.reports>${project.build.directory}</test.reports>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
-    <test.jvm.arguments>-XX:ActiveProcessorCount=${test.jvm.cores} ${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Drtm.size=${rtm.size}</test.jvm.arguments>
+    <test.jvm.arguments>-XX:ActiveProcessorCount=${test.jvm.cores} ${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.program} -Drtm.size=${rtm.size}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>
