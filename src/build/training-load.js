@@ -13,8 +13,8 @@ const PAGES = 48;
 const PAGES_PER_ROOM = 3;
 const PAIRS_PER_RESUME = 50;
 /** Enough acquire-and-release pairs to profile a request. A slow machine stops earlier, and gets a cache with fewer profiles. */
-const PAIRS = 5_000;
-const LOAD_MS_MAX = 45_000;
+const PAIRS = 30_000;
+const LOAD_MS_MAX = 120_000;
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 500;
 /** With this close code, the session goes offline, and the page resumes it. */
