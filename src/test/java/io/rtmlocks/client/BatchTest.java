@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -29,13 +30,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program makes 100,000 calls at once, while it holds a lock. A cost for each call that grows with their number would take many times
- * the timeout.
+ * the limit on the CPU time.
  */
 @Tag(Tags.SLOW)
-@Timeout(120)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class BatchTest {
     private static final int CALLS = 100_000;
     private static final int STEP_MILLIS = 10;
+    private static final Duration CPU_TIME_MAX = Duration.ofMinutes(2);
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /** The size of the batches whose work is measured, by the memory that they allocate. A scan of the queue would exceed the limit. */
     private static final int MEASURED_CALLS = 12_000;
@@ -62,9 +65,11 @@ class BatchTest {
     private long refusedMillis;
     private int done;
     private long highestId;
+    private long startCpuNanos;
 
     @BeforeEach
     void logIn() {
+        startCpuNanos = THREADS.getCurrentThreadCpuTime();
         logger.setLevel(Level.OFF);
         node.abilities.put("guardsRemovals", true);
         node.welcome(false);
@@ -73,6 +78,13 @@ class BatchTest {
     @AfterEach
     void restoreLog() {
         logger.setLevel(null);
+    }
+
+    /** The client runs on the test's thread. */
+    @AfterEach
+    void checkCpuTime() {
+        assertThat(Duration.ofNanos(THREADS.getCurrentThreadCpuTime() - startCpuNanos))
+                .isLessThan(CPU_TIME_MAX);
     }
 
     @Test
@@ -236,10 +248,9 @@ class BatchTest {
     }
 
     private void measure(IntFunction<CompletableFuture<?>> call) {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        long bytesBefore = threads.getCurrentThreadAllocatedBytes();
+        long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
         run(MEASURED_CALLS, 2_000, call);
-        long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
+        long bytes = THREADS.getCurrentThreadAllocatedBytes() - bytesBefore;
         assertThat(bytes / MEASURED_CALLS).isLessThan(BYTES_PER_CALL_MAX);
     }
 
