@@ -149,11 +149,11 @@ public final class Grant implements AutoCloseable {
      */
     public void onLost(Consumer<String> listener) {
         int removals = listenerRemovals.get();
-        validity.onLost(cause -> {
+        validity.onLost(cause -> callbacks.callListenerAtOnce(() -> {
             if (removals == listenerRemovals.get()) {
-                callbacks.callListenerAtOnce(() -> listener.accept(cause));
+                listener.accept(cause);
             }
-        });
+        }));
     }
 
     /** Like {@link #onLost}, but the listener receives the cause as an enum. */

@@ -463,10 +463,13 @@ final class LockOrder {
         }
     }
 
-    /** The connection has ended while this request was on its way. A removal may have overtaken an acquire, so it is resent first. */
+    /**
+     * The connection has ended while this request was on its way. A removal may have overtaken an acquire, so it is resent first, unless
+     * that would get it past its guard.
+     */
     void onReplyLost(Request request) {
         Place place = places.get(request);
-        if (place != null && request.removesLocks() && !request.removesOnlyIfFree()) {
+        if (place != null && request.removesLocks() && !request.isGuardedRemoval()) {
             place.isReplyLost = true;
             acquiresBefore(place).forEach(place.overtaken::add);
         }

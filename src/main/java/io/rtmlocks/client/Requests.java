@@ -169,6 +169,11 @@ final class Requests {
             return operation.equals("removeLock") && Boolean.TRUE.equals(frame.get("onlyIfFree"));
         }
 
+        /** Whether a grant that comes first makes this removal fail. */
+        boolean isGuardedRemoval() {
+            return removesOnlyIfFree() || (operation.equals("removeLock") && frame.containsKey("fencingToken"));
+        }
+
         LockRef channel() {
             return LockRef.channelOf(frame);
         }

@@ -198,6 +198,21 @@ class LockOrderTest {
     }
 
     @Test
+    void removal_withAFencingToken_isResentAfterTheAcquireThatMakesItFail() {
+        node.abilities.put("guardsRemovals", true);
+        resume();
+        client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        client.request("removeLock", Map.of("channel", "c", "lockName", "l", "fencingToken", 7));
+        node.expect("acquireLock");
+        node.expect("removeLock");
+
+        resume();
+
+        node.expect("acquireLock");
+        node.expect("removeLock");
+    }
+
+    @Test
     void removal_thatWasResentBeforeAnAcquire_andFailed_isRepeatedAfterIt() {
         client.acquireAsync("c", "l", AcquireOptions.CREATE);
         CompletableFuture<Frame> removed = client.request("removeLock", LOCK);
