@@ -114,8 +114,8 @@
     <!-- Options from anywhere else override these. A collector and a cache cannot be overridden, so the launcher names them.
          - The heap gets half of the memory; connection buffers, code and threads need the rest.
          - A cache stays at its own address, because moving it would copy it into each process. One that does not fit is ignored in silence.
-         - JMX and Flight Recorder add these modules, and a cache fits only the modules of its training. An agent must not get the cache,
-           whose classes are loaded before it can see them.
+         - JMX and Flight Recorder add these modules, and a cache fits only the modules of its training. The module of agents is not
+           listed, because the cache's classes are loaded before an agent can see them.
          - The Base64 intrinsic is off because of CVE-2026-114938, which an archive that is built with an older JDK would otherwise have.
          - Hazelcast's use of sun.misc.Unsafe would put a plain-text warning into the JSON log. -->
     <property name="defaults" value="-XX:MaxRAMPercentage=50 -XX:+UseCompactObjectHeaders -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 --add-modules=jdk.jfr,jdk.management.agent -XX:+ExitOnOutOfMemoryError -XX:-UseBASE64Intrinsics --sun-misc-unsafe-memory-access=allow -Xlog:disable -Xlog:all=warning,cds*=off,aot*=off:stderr"/>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Makes the AOT caches of the archive in the folder that the argument names. It restarts a durable cluster, uses it as pages and a backend
- * do, and lets the JVM record which classes it loads and how its methods behave. The caches contain none of the nodes' data.
+ * do, and lets the JVM record which classes it loads and links. The caches contain none of the nodes' data.
  *
  * @format
  */
@@ -22,9 +22,11 @@ const NODES = 3;
 const PORT_OFFSETS = [0, 1000, 2000, 2100].flatMap((offset) => [offset, offset + 1, offset + 2]);
 /** A cache fits only heaps with compressed pointers, which a fixed size ensures on any machine. */
 const HEAP = "-Xmx1g";
+/** The runs are too short to repay the optimizing compiler. */
+const SHORT_RUN = "-XX:TieredStopAtLevel=1";
 /** Adapters are machine code. Before 25.0.5, Java caches them, and crashes on a processor that lacks one of their instructions. */
 const PORTABLE = "-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching";
-/** The rate limits stay on, because the profiles should include their code. */
+/** The rate limits stay on, because the cache should include their classes. */
 const RAISED_LIMITS = { RTM_LIMITS_ACQUIRE_PER_SECOND: "10000", RTM_LIMITS_OPS_PER_SECOND: "10000" };
 
 const home = resolve(process.argv[2]);
@@ -56,15 +58,19 @@ async function freePortsFrom(port) {
 function processOptions(javaOptions, settings) {
   // Without the locale, Java cannot open a path that is not ASCII.
   const inherited = Object.entries(process.env).filter(([name]) => /^(PATH|LANG|LOCPATH|LC_\w+)$/.test(name));
-  const env = { ...Object.fromEntries(inherited), ...settings, JAVA_OPTS: `${HEAP} ${javaOptions}` };
+  const env = { ...Object.fromEntries(inherited), ...settings, JAVA_OPTS: `${HEAP} ${SHORT_RUN} ${javaOptions}` };
   return { cwd: folder, env, timeout: TIMEOUT_MS };
 }
 
 /** @param {string[]} command @param {string} javaOptions @param {Record<string, string>} [settings] */
 const run = (command, javaOptions, settings) => promisify(execFile)("sh", [launcher, ...command], processOptions(javaOptions, settings));
 
-/** @param {string} name */
-const recordingFor = (name) => `-XX:AOTMode=record -XX:AOTConfiguration=${name}.recording`;
+/**
+ * Records no method profiles, because the launcher would not use them.
+ *
+ * @param {string} name
+ */
+const recordingFor = (name) => `-XX:AOTMode=record -XX:-AOTRecordTraining -XX:AOTConfiguration=${name}.recording`;
 
 /** @param {string} name */
 async function createCache(name) {
@@ -108,7 +114,7 @@ const port = await freePortsFrom(6100);
 const urls = Array.from({ length: NODES }, (_, index) => `http://127.0.0.1:${port + index}`);
 const load = new TrainingLoad(urls, loginSecret);
 
-await withCluster(port, "-XX:TieredStopAtLevel=1", async () => {
+await withCluster(port, "", async () => {
   await load.open();
   const exec = ["exec", "--url", `ws://127.0.0.1:${port}/rtm`, "--user", "job", "--create", "jobs/job", "--", "true"];
   await run(exec, recordingFor("commands.aot"), { RTM_LOGIN_TOKEN: load.tokenOf("job") });

@@ -12,9 +12,9 @@ import { createBackend } from "../main/js/server.js";
 const PAGES = 48;
 const PAGES_PER_ROOM = 3;
 const PAIRS_PER_RESUME = 50;
-/** Enough acquire-and-release pairs to profile a request. A slow machine stops earlier, and gets a cache with fewer profiles. */
-const PAIRS = 30_000;
-const LOAD_MS_MAX = 120_000;
+/** Enough acquire-and-release pairs for waits and resumed sessions to occur. A slow machine stops earlier. */
+const PAIRS = 1_000;
+const LOAD_MS_MAX = 45_000;
 const ATTEMPTS_MAX = 60;
 const RETRY_MS = 500;
 /** With this close code, the session goes offline, and the page resumes it. */

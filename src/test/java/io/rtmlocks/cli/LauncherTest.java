@@ -57,6 +57,7 @@ class LauncherTest {
         "JAVA_OPTS, @heap, G1",
         "JAVA_TOOL_OPTIONS, -XX:VMOptionsFile=plain, G1",
         "JAVA_OPTS, @nested, Parallel",
+        "JAVA_OPTS, @password, Parallel",
         "JDK_JAVA_OPTIONS, \"@options\", Parallel",
         "JAVA_OPTS, -XX:VMOptionsFile=options, Parallel"
     })
@@ -65,6 +66,7 @@ class LauncherTest {
         launcherIn(archive, PRINT_FLAGS);
         Files.writeString(archive.resolve("options"), "-XX:+UseParallelGC");
         Files.writeString(archive.resolve("heap"), "# -XX:+UseSerialGC\r\n-Xmx64m\r\n");
+        Files.writeString(archive.resolve("password"), "-Dpassword=\"a#b\" -XX:+UseParallelGC");
         Files.writeString(archive.resolve("plain"), "-Xmx64m");
         Files.writeString(archive.resolve("nested"), "-XX:VMOptionsFile=options");
 
@@ -97,11 +99,11 @@ class LauncherTest {
         Files.writeString(archive.resolve("options"), "-Xmx64m");
         assertThat(run(archive, command, "JAVA_OPTS", "-XX:+UseSerialGC @options")
                         .lines())
-                .contains("-XX:AOTCache=" + archive.toRealPath().resolve(cache));
+                .contains("-XX:AOTCache=" + archive.toRealPath().resolve(cache), "-XX:-AOTReplayTraining");
 
         for (long jarMillis : List.of(BUILD_MILLIS - 2_000, BUILD_MILLIS + 2_000)) {
             Files.setLastModifiedTime(archive.resolve("rtm-locks.jar"), FileTime.fromMillis(jarMillis));
-            assertThat(run(archive, command, "JAVA_OPTS", "")).doesNotContain("AOTCache");
+            assertThat(run(archive, command, "JAVA_OPTS", "")).doesNotContain("-XX:AOTCache", "-XX:-AOTReplayTraining");
         }
     }
 

@@ -152,7 +152,7 @@ class ArchiveIT {
     }
 
     @Test
-    void onlyNodeOfACluster_limitsInlining_usesTheProfiles_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
+    void onlyNodeOfACluster_limitsInlining_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
         Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasHugePages =
                 Files.exists(setting) && !Files.readString(setting).contains("[never]");
@@ -162,8 +162,8 @@ class ArchiveIT {
         String member = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
         String overridden = outputOf("-XX:+PrintCommandLineFlags -XX:FreqInlineSize=325", "serve", "--help");
 
-        assertThat(single).contains("-XX:-AOTReplayTraining").doesNotContain("FreqInlineSize", "HugePages");
-        assertThat(member).contains("-XX:FreqInlineSize=60").doesNotContain("-XX:-AOTReplayTraining");
+        assertThat(single).doesNotContain("FreqInlineSize", "HugePages");
+        assertThat(member).contains("-XX:FreqInlineSize=60");
         assertThat(member.contains("-XX:+UseTransparentHugePages")).isEqualTo(hasHugePages);
         assertThat(overridden).contains("-XX:FreqInlineSize=325");
     }
